@@ -27,6 +27,15 @@ fn a_table_in_both_forms() {
 }
 
 #[test]
+fn only_a_table_that_is_too_wide_for_a_phone_has_a_scroll_hint() {
+    let has_hint = |columns: usize| {
+        let add = |table: Table, column| table.numbers(&format!("latency {column}"), &[1.0]);
+        html(&(0..columns).fold(Table::new(""), add)).contains("scroll to see")
+    };
+    assert_eq!([3, 8].map(has_hint), [false, true]);
+}
+
+#[test]
 fn long_tables_say_what_they_leave_out() {
     let values: Vec<f64> = (0..1000).map(f64::from).collect();
     let table = Table::new("").numbers("n", &values);

@@ -22,6 +22,8 @@ pub(super) const TITLE: f64 = 34.0;
 pub(super) const TEXT: f64 = 28.0;
 pub(super) const INK: RGBColor = RGBColor(38, 38, 38);
 pub(super) const GRID: RGBColor = RGBColor(225, 225, 225);
+/// The outline of an empty shape, which would be hard to see in the colour of the grid.
+pub(super) const OUTLINE: RGBColor = RGBColor(160, 160, 160);
 pub(super) const MARGIN: i32 = 24;
 const LINE_HEIGHT: i32 = 42;
 const SWATCH: i32 = 56;

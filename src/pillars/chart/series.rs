@@ -164,14 +164,14 @@ pub fn line<DB: Canvas>(
     }
     let width = if look.nth % 4 == 3 { THIN } else { STROKE };
     let style = look.colour.stroke_width(width);
-    let dashes = [None, Some((22.0, 12.0)), Some((5.0, 10.0)), None][look.nth % 4];
+    let dashes = [None, Some((22.0, 12.0)), Some((7.0, 6.0)), None][look.nth % 4];
     if let (true, Some((long, gap))) = (DB::PIXELS, dashes) {
         let parts = shapes::dashed(&points, long, gap).into_iter();
         return parts.into_iter().try_for_each(|part| solid_line(area, part, look.colour, width));
     }
     match look.nth % 4 {
         1 => area.draw(&DashedPathElement::new(points, 22, 12, style)),
-        2 => area.draw(&DashedPathElement::new(points, 5, 10, style)),
+        2 => area.draw(&DashedPathElement::new(points, 7, 6, style)),
         _ if DB::PIXELS => solid_line(area, points, look.colour, width),
         _ => area.draw(&PathElement::new(points, style)),
     }

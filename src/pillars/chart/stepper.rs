@@ -259,7 +259,7 @@ impl<'a> Moment<'a> {
         let nearest = gaps.filter(|gap| *gap > 1e-9).fold(f64::INFINITY, f64::min);
         let time = format!("{:.*}", places(nearest, 1).min(2), self.time);
         let moment = match self.of.unit.as_str() {
-            "steps" => format!("Step {time}"),
+            "steps" => format!("Step {}", time.strip_suffix(".0").unwrap_or(&time)),
             unit => format!("{time} {unit}"),
         };
         format!("{moment}: {}.", told.join("; "))
@@ -308,6 +308,7 @@ impl<'a> Moment<'a> {
                 [14, -14].into_iter().for_each(|side| sketch.line(cross(side), colour, 6));
             }
             free.lines.push((from, end));
+            free.dots.push(Area::around(end, (36, 36)));
             let parts = match way {
                 Way::Arrives => [0.6, 0.45, 0.7, 0.3],
                 // The arrow ends halfway.
@@ -318,7 +319,12 @@ impl<'a> Moment<'a> {
         }
         for (line, label, at) in labels {
             let size = (label.chars().count().min(30) as i32 * 15 + 12, 36);
-            let Some(place) = free.take(&at.map(|at| Area::around(at, size)), Some(line)) else {
+            // A label stands on its arrow, or beside a short arrow whose head it would hide.
+            let (x, y) = at[0];
+            let beside = [(1, -1), (-1, -1), (1, 1), (-1, 1)]
+                .map(|(right, down)| (x + right * size.0 / 2, y + down * (size.1 / 2 + 6)));
+            let candidates = [at, beside].concat().into_iter().map(|at| Area::around(at, size));
+            let Some(place) = free.take(&candidates.collect::<Vec<_>>(), Some(line)) else {
                 continue;
             };
             sketch.block(place, WHITE, WHITE, 1);

@@ -162,9 +162,10 @@ impl Picture for Timeline {
         let during = self.during();
         let time = |time: f64| apart(time, during.end - during.start, 4);
         let mut words = format!(
-            "Timeline: {}. {} lanes from {} to {} {}.",
+            "Timeline: {}. {} lane{} from {} to {} {}.",
             self.title,
             self.lanes.len(),
+            if self.lanes.len() == 1 { "" } else { "s" },
             time(during.start),
             time(during.end),
             self.unit

@@ -9,6 +9,11 @@ use pillars_models::number::{common_places, grouped, significant, thousands};
 const NARROW: &str = "<style>@media(max-width:520px){.pillars-table{font-size:80%}\
                       .pillars-table :is(td,th){padding:.15em .35em!important}}</style>";
 
+/// A hint above a table that is still too wide for a phone, and the number of characters from which it is given.
+const SCROLLS: &str = "<style>@media(max-width:520px){.pillars-scrolls::before{content:\"↔ scroll to see the whole \
+                       table\";font-size:80%;opacity:.7}}</style><div class=\"pillars-scrolls\"></div>";
+const PHONE: usize = 52;
+
 /// The formatted cells of a table, up to its row limit.
 pub(super) struct Grid {
     caption: String,
@@ -54,8 +59,11 @@ impl Grid {
     }
 
     pub(super) fn html(&self) -> String {
-        let mut html =
-            format!("{NARROW}<table class=\"pillars-table\" style=\"border-collapse:collapse\">\n");
+        let least: usize = self.columns.iter().map(|column| column.longest_word() + 1).sum();
+        let hint = if least > PHONE { SCROLLS } else { "" };
+        let mut html = format!(
+            "{NARROW}{hint}<table class=\"pillars-table\" style=\"border-collapse:collapse\">\n"
+        );
         if !self.caption.is_empty() {
             html += &format!(
                 "<caption style=\"caption-side:top;text-align:left;font-weight:bold;\
@@ -122,6 +130,12 @@ impl Grid {
 }
 
 impl Shown {
+    /// The number of characters below which a browser cannot narrow the column.
+    fn longest_word(&self) -> usize {
+        let words = self.cells.iter().chain([&self.name]).flat_map(|text| text.split(' '));
+        words.map(|word| word.chars().count()).max().unwrap_or(0)
+    }
+
     fn style(&self) -> &'static str {
         // Keep quantities such as "50 %" on one line.
         let is_quantity = |cell: &String| {

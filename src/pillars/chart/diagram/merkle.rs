@@ -1,6 +1,6 @@
 //! Two replicas that compare their Merkle trees.
 
-use super::super::draw::{COLOURS, GRID, INK, TEXT};
+use super::super::draw::{COLOURS, INK, OUTLINE, TEXT};
 use super::super::placing::Area;
 use super::sketch::light;
 use super::{Diagram, MARGIN, TOP, WIDTH, listed};
@@ -69,7 +69,7 @@ impl Diagram {
             for (node, compared) in pair[1].iter().enumerate() {
                 let from = (across(&pair[0], node / fan_out), middle(depth));
                 let to = (across(&pair[1], node), middle(depth + 1));
-                let colour = if *compared == Compared::Skipped { GRID } else { INK };
+                let colour = if *compared == Compared::Skipped { OUTLINE } else { INK };
                 sketch.line(vec![from, to], colour, 3);
             }
         }
@@ -80,7 +80,7 @@ impl Diagram {
                 let (fill, border, sign) = match compared {
                     Compared::Differs => (light(COLOURS[1]), COLOURS[1], "≠"),
                     Compared::Equal => (light(COLOURS[2]), COLOURS[2], "="),
-                    Compared::Skipped => (WHITE, GRID, ""),
+                    Compared::Skipped => (WHITE, OUTLINE, ""),
                 };
                 sketch.block(Area::around(at, (width, 56)), fill, border, 3);
                 sketch.text(at, sign, TEXT * 1.2, width);

@@ -1,6 +1,6 @@
 //! Sets of nodes and their intersection.
 
-use super::super::draw::{COLOURS, GRID, INK, TEXT};
+use super::super::draw::{COLOURS, INK, OUTLINE, TEXT};
 use super::super::placing::Area;
 use super::sketch::light;
 use super::{Diagram, MARGIN, TOP, WIDTH, listed};
@@ -95,7 +95,7 @@ impl Diagram {
             for node in 0..count {
                 let at = (across(node), y);
                 let (border, fill) =
-                    if set.contains(&node) { (INK, colour) } else { (GRID, WHITE) };
+                    if set.contains(&node) { (INK, colour) } else { (OUTLINE, WHITE) };
                 sketch.dot(at, radius, border);
                 sketch.dot(at, radius - 3, fill);
             }

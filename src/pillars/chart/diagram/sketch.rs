@@ -114,7 +114,13 @@ fn draw<DB: DrawingBackend>(
         Shape::Block { area: block, fill, border, width } => {
             let corners = [(block.left, block.top), (block.right, block.bottom)];
             area.draw(&Rectangle::new(corners, fill.filled()))?;
-            area.draw(&Rectangle::new(corners, border.stroke_width(*width)))
+            // As a path, because plotters ignores the stroke width of a rectangle in SVG. The path starts in the middle
+            // of an edge, so that all four corners are joined.
+            let Area { left, top, right, bottom } = *block;
+            let start = ((left + right) / 2, top);
+            let outline =
+                [start, (right, top), (right, bottom), (left, bottom), (left, top), start];
+            area.draw(&PathElement::new(outline, border.stroke_width(*width)))
         }
         Shape::Text { at, text, size, colour, room, side } => {
             let size = fitting(area, text, *size, *room)?;

@@ -56,6 +56,16 @@ fn logs_of_a_run_are_those_of_its_replicas() {
 }
 
 #[test]
+fn only_a_committed_entry_has_a_thick_border() {
+    let thick_borders = |is_committed| {
+        let log = vec![crate::state::cluster::LogEntry { term: 1, is_committed }];
+        let svg = crate::chart::figure::svg(&Diagram::logs("One entry", &[log]));
+        svg.matches("stroke-width=\"4\"").count()
+    };
+    assert_eq!([true, false].map(thick_borders), [1, 0]);
+}
+
+#[test]
 fn a_loop_begins_again() {
     let told = words(&Diagram::cycle("A storm", &["late", "again", "more"]));
     assert_eq!(told, "A storm. A loop: late, then again, then more, and again from the beginning.");
