@@ -118,13 +118,12 @@ impl Discipline {
 
     /// Whether a new customer can interrupt the one in service.
     pub(super) fn is_preemptive(&self) -> bool {
-        matches!(
-            self,
-            Self::LifoPreemptive
-                | Self::Srpt
-                | Self::PriorityPreemptive
-                | Self::ByKey { preemptive: true, .. }
-        )
+        match self {
+            Self::LifoPreemptive | Self::Srpt | Self::PriorityPreemptive => true,
+            Self::Fifo | Self::Lifo | Self::Siro | Self::Sjf | Self::Ps => false,
+            Self::Priority | Self::Choose(_) => false,
+            Self::ByKey { preemptive, .. } => *preemptive,
+        }
     }
 
     /// The key by which the discipline orders customers, if it does.

@@ -39,7 +39,12 @@ pub(super) fn run(queue: &Queue, order: Order, left: impl FnMut(&Visit)) -> Run 
         Discipline::Lifo => Engine::new(queue, order, left, Stack::default()).run(),
         Discipline::Siro => Engine::new(queue, order, left, Crowd::default()).run(),
         Discipline::Choose(choose) => Engine::new(queue, order, left, Chosen::by(choose)).run(),
-        keyed => Engine::new(queue, order, left, Ranked::by(keyed)).run(),
+        keyed @ (Discipline::Sjf
+        | Discipline::Srpt
+        | Discipline::LifoPreemptive
+        | Discipline::Priority
+        | Discipline::PriorityPreemptive
+        | Discipline::ByKey { .. }) => Engine::new(queue, order, left, Ranked::by(keyed)).run(),
     }
 }
 
