@@ -223,7 +223,7 @@ impl Definitions {
     }
 
     /// Splits the current definitions into crates, and updates `homes`.
-    fn sort(&mut self) -> Vec<Crate> {
+    fn split_into_crates(&mut self) -> Vec<Crate> {
         let scopes = self.scopes();
         let defined =
             self.crates.values().filter_map(|it| Some((it.symbol.clone()?, it.name.clone())));

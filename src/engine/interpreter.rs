@@ -1,14 +1,14 @@
 //! The interpreter: compiles and runs each cell, and restores the session if the process that runs cells dies.
 
 pub mod commands;
+mod dbg_locations;
+mod evcxr_settings;
 mod faults;
 mod load;
 mod notices;
-mod places;
 mod polars;
 mod restore;
 mod run;
-mod settings;
 mod shell;
 
 use crate::ahead::Ahead;
@@ -58,7 +58,7 @@ pub struct Rust {
     /// Whether `:timing` is on.
     timing: bool,
     /// The number of the running cell.
-    number: u32,
+    cell_number: u32,
     /// How many programs have been run.
     runs: u64,
     /// A hash of everything that determines a cell's result: the library, all cells so far and the user's own crates.
@@ -72,7 +72,7 @@ pub struct Rust {
 struct Started {
     compiler: Arc<Compiler>,
     child: Child,
-    number: Arc<AtomicU32>,
+    pid: Arc<AtomicU32>,
 }
 
 impl Rust {
@@ -96,7 +96,7 @@ impl Rust {
             ahead: Ahead::default(),
             notices: Notices::default(),
             timing: false,
-            number: 0,
+            cell_number: 0,
             runs: 0,
             origin: String::new(),
             latest_error: None,
@@ -113,11 +113,11 @@ impl Rust {
         let child = Child::start(&library.runner(), memory::limit(), self.toolchain.as_ref())
             .map_err(not_ready)?;
         let compiler = Arc::new(Compiler::new(library).map_err(not_ready)?);
-        let number = Arc::new(AtomicU32::new(child.number()));
-        let told = number.clone();
-        let number_of = move || Some(told.load(Ordering::Relaxed)).filter(|number| *number != 0);
-        self.stopper.child_is(Box::new(number_of), compiler.folder());
-        self.started = Some(Started { compiler, child, number });
+        let pid = Arc::new(AtomicU32::new(child.pid()));
+        let shared = pid.clone();
+        let current_pid = move || Some(shared.load(Ordering::Relaxed)).filter(|pid| *pid != 0);
+        self.stopper.child_is(Box::new(current_pid), compiler.folder());
+        self.started = Some(Started { compiler, child, pid });
         Ok(())
     }
 
@@ -167,7 +167,7 @@ impl Rust {
         let compiler = started.compiler.clone();
         self.origin =
             compiler.origin(&[&self.origin, &cell.code, &self.session.definitions.deps.sources()]);
-        let prepared = self.prepare(parts, cell, &compiler, io);
+        let prepared = self.prepare_with_polars_if_needed(parts, cell, &compiler, io);
         if let Some(complaint) = compiler.complaint() {
             io.stderr(&complaint);
         }
@@ -227,7 +227,7 @@ impl Interpreter for Rust {
     fn execute(&mut self, cell: &Cell, io: &dyn CellIo) -> Result<(), CellError> {
         self.stopper.cell_begins();
         self.notices.clear(io);
-        self.number = cell.number;
+        self.cell_number = cell.number;
         let (parts, cell) = read(cell, &self.session);
         let writes_items = |name: &str| self.session.definitions.macro_writes_items(name);
         let (parts, cell) = &load::with_loaded(parts, cell, &writes_items);

@@ -40,7 +40,7 @@ const LATE_ERRORS: Duration = Duration::from_millis(20);
 
 /// The process, and its pipes.
 pub struct Child {
-    number: u32,
+    pid: u32,
     requests: std::fs::File,
     out: Receiver<Vec<u8>>,
     err: Receiver<Vec<u8>>,
@@ -52,13 +52,13 @@ pub struct Child {
 pub struct Death {
     status: Option<ExitStatus>,
     /// The last part of the process's standard error.
-    words: String,
+    stderr_tail: String,
     /// The backtrace of the crash, as libraries and offsets.
     pub calls: Vec<(String, usize)>,
     /// Whether the library may have called the outermost frame. If not, the frame belongs to a thread of the user's.
-    pub lent: bool,
+    pub called_by_library: bool,
     /// Whether the crash happened on the main thread, which runs the cells.
-    pub first: bool,
+    pub on_main_thread: bool,
 }
 
 /// How the run of a cell ended.
@@ -98,8 +98,8 @@ impl Child {
         drop(reading);
         let out = forward(process.stdout.take());
         let err = forward(process.stderr.take());
-        let (number, ended) = (process.id(), wait(process));
-        let child = Self { number, requests, out, err, ended };
+        let (pid, ended) = (process.id(), wait(process));
+        let child = Self { pid, requests, out, err, ended };
         let (mut reader, mut said) = (Reader::default(), Vec::new());
         loop {
             select! {
@@ -121,8 +121,8 @@ impl Child {
     }
 
     /// The process id.
-    pub fn number(&self) -> u32 {
-        self.number
+    pub fn pid(&self) -> u32 {
+        self.pid
     }
 
     /// Runs a cell or delivers a comm message. Output goes to `io`, or is discarded if `io` is `None`. `begun` is
@@ -174,7 +174,7 @@ impl Child {
                 },
                 recv(self.ended) -> status => break Some(status.ok().flatten()),
                 recv(listener.due()) -> _ => listener.show_errors(),
-                recv(ticker) -> _ => if started.elapsed() > QUIET { self.give_sign() },
+                recv(ticker) -> _ => if started.elapsed() > QUIET { self.ask_for_progress() },
             }
         };
         if died.is_some() {
@@ -194,22 +194,28 @@ impl Child {
         out.end().into_iter().for_each(|sent| listener.out(sent));
         listener.err(err.end());
         listener.show_errors();
-        let Listener { end, words, calls, lent, first, .. } = listener;
+        let Listener { end, stderr_tail, calls, called_by_library, on_main_thread, .. } = listener;
         match (died, end) {
             (None, Some(end)) => Ran::Ended(end),
-            (died, _) => Ran::Died(Death { status: died.flatten(), words, calls, lent, first }),
+            (died, _) => Ran::Died(Death {
+                status: died.flatten(),
+                stderr_tail,
+                calls,
+                called_by_library,
+                on_main_thread,
+            }),
         }
     }
 
     /// Signals long-running tasks to report their progress.
-    fn give_sign(&self) {
+    fn ask_for_progress(&self) {
         // A process without a handler for this signal ignores it.
-        pillars_unix::send(self.number, pillars_unix::Signal::Sign);
+        pillars_unix::send(self.pid, pillars_unix::Signal::Sign);
     }
 
     /// Kills the process and all subprocesses that cells have started.
     pub fn end(&self) {
-        pillars_unix::end_group(self.number);
+        pillars_unix::end_group(self.pid);
     }
 }
 
@@ -223,10 +229,10 @@ impl Death {
     /// The signal or the exit status, in words.
     pub fn how(&self) -> String {
         let Some(status) = self.status else { return "its exit status is unknown".to_owned() };
-        if self.words.contains("has overflowed its stack") {
+        if self.stderr_tail.contains("has overflowed its stack") {
             return "SIGABRT: stack overflow; look for a recursion that never ends".to_owned();
         }
-        if self.words.contains("memory allocation of") {
+        if self.stderr_tail.contains("memory allocation of") {
             return "SIGABRT: out of memory; PILLARS_MEMORY_MB sets the limit".to_owned();
         }
         pillars_unix::how_it_ended(status)

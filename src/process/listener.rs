@@ -78,7 +78,7 @@ pub struct Listener<'a> {
     /// Whether all of the cell's standard error has arrived.
     pub errors_ended: bool,
     /// The last part of standard error.
-    pub words: String,
+    pub stderr_tail: String,
     /// Buffered standard error, and the time at which buffering began. Standard error comes through a
     /// separate pipe, so its order relative to other outputs is unknown. Buffering keeps its position
     /// in the notebook from depending on timing.
@@ -87,9 +87,9 @@ pub struct Listener<'a> {
     /// The backtrace of a crash, as libraries and offsets.
     pub calls: Vec<(String, usize)>,
     /// Whether the library may have called the outermost frame of that backtrace.
-    pub lent: bool,
+    pub called_by_library: bool,
     /// Whether the crash happened on the main thread, which runs the cells.
-    pub first: bool,
+    pub on_main_thread: bool,
     /// Answers that wait to be sent.
     pub replies: Vec<Answer>,
 }
@@ -110,12 +110,12 @@ impl<'a> Listener<'a> {
             clears: false,
             end: None,
             errors_ended: false,
-            words: String::new(),
+            stderr_tail: String::new(),
             waiting: String::new(),
             since: None,
             calls: vec![],
-            lent: false,
-            first: false,
+            called_by_library: false,
+            on_main_thread: false,
             replies: vec![],
         }
     }
@@ -124,8 +124,9 @@ impl<'a> Listener<'a> {
     pub fn out(&mut self, sent: Sent) {
         match sent {
             Sent::Begun => (self.begun)(),
-            Sent::Crash { calls, lent, first } => {
-                (self.calls, self.lent, self.first) = (calls, lent, first);
+            Sent::Crash { calls, called_by_library, on_main_thread } => {
+                (self.calls, self.called_by_library, self.on_main_thread) =
+                    (calls, called_by_library, on_main_thread);
             }
             Sent::Ended(end) => self.end = Some(end),
             Sent::Ask { prompt, password } => self.ask(&prompt, password),
@@ -201,10 +202,10 @@ impl<'a> Listener<'a> {
                             self.show_errors();
                         }
                     }
-                    self.words.push_str(&text);
-                    if self.words.len() > 2 * LAST_WORDS {
-                        let cut = self.words.len() - LAST_WORDS;
-                        self.words.drain(..self.words.ceil_char_boundary(cut));
+                    self.stderr_tail.push_str(&text);
+                    if self.stderr_tail.len() > 2 * LAST_WORDS {
+                        let cut = self.stderr_tail.len() - LAST_WORDS;
+                        self.stderr_tail.drain(..self.stderr_tail.ceil_char_boundary(cut));
                     }
                 }
                 Sent::Ended(_) => self.errors_ended = true,

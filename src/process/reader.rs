@@ -30,9 +30,9 @@ pub enum Sent {
         /// The backtrace as libraries and offsets, the innermost frame first.
         calls: Vec<(String, usize)>,
         /// Whether the library may have called the outermost frame. If not, it belongs to a thread of the user's.
-        lent: bool,
+        called_by_library: bool,
         /// Whether the crash happened on the main thread, which runs the cells.
-        first: bool,
+        on_main_thread: bool,
     },
     /// The cell has ended.
     Ended(Outcome),
@@ -44,7 +44,7 @@ pub enum Sent {
 pub struct Reader {
     held: bool,
     /// The bytes of an incomplete line.
-    begun: Vec<u8>,
+    partial: Vec<u8>,
     /// Whether part of the current line has already been forwarded.
     inside: bool,
     /// An open block of content in evcxr's format: its MIME type, and its lines so far.
@@ -63,10 +63,10 @@ impl Reader {
     pub fn bytes(&mut self, bytes: &[u8]) -> Vec<Sent> {
         let mut sent = Vec::new();
         for part in bytes.split_inclusive(|byte| *byte == b'\n') {
-            self.begun.extend_from_slice(part);
-            if self.begun.last() == Some(&b'\n') {
-                self.begun.pop();
-                let line = std::mem::take(&mut self.begun);
+            self.partial.extend_from_slice(part);
+            if self.partial.last() == Some(&b'\n') {
+                self.partial.pop();
+                let line = std::mem::take(&mut self.partial);
                 let line = String::from_utf8_lossy(&line);
                 if std::mem::take(&mut self.inside) {
                     self.held = true;
@@ -83,11 +83,11 @@ impl Reader {
                 || [MARK, BEGIN]
                     .iter()
                     .map(|mark| mark.as_bytes())
-                    .any(|mark| mark.starts_with(&self.begun) || self.begun.starts_with(mark)));
-        let whole = whole_characters(&self.begun);
+                    .any(|mark| mark.starts_with(&self.partial) || self.partial.starts_with(mark)));
+        let whole = whole_characters(&self.partial);
         if !may_be_message && whole > 0 {
-            let rest = self.begun.split_off(whole);
-            let text = std::mem::replace(&mut self.begun, rest);
+            let rest = self.partial.split_off(whole);
+            let text = std::mem::replace(&mut self.partial, rest);
             sent.extend(self.take_media(false));
             let before = if std::mem::take(&mut self.held) { "\n" } else { "" };
             sent.push(Sent::Text(format!("{before}{}", String::from_utf8_lossy(&text))));
@@ -170,9 +170,9 @@ impl Reader {
         let shown = self.unfinished().into_iter().chain(self.take_media(false));
         let mut sent: Vec<Sent> = shown.collect();
         let mut text = if std::mem::take(&mut self.held) { "\n" } else { "" }.to_owned();
-        let begun = std::mem::take(&mut self.begun);
-        let begun = String::from_utf8_lossy(&begun);
-        text.push_str(if is_cut_off(&begun) { "" } else { &begun });
+        let partial = std::mem::take(&mut self.partial);
+        let partial = String::from_utf8_lossy(&partial);
+        text.push_str(if is_cut_off(&partial) { "" } else { &partial });
         self.inside = false;
         sent.extend((!text.is_empty()).then_some(Sent::Text(text)));
         sent
@@ -210,7 +210,9 @@ fn sent_of(message: Message) -> Option<Sent> {
         Message::Progress(told) => Sent::Progress(told),
         Message::Ask { prompt, password } => Sent::Ask { prompt, password },
         Message::Comm(comm) => Sent::Comm(for_front_end(comm)),
-        Message::Crash { calls, lent, first } => Sent::Crash { calls, lent, first },
+        Message::Crash { calls, called_by_library, on_main_thread } => {
+            Sent::Crash { calls, called_by_library, on_main_thread }
+        }
         Message::Ended(outcome) => Sent::Ended(outcome),
     })
 }

@@ -34,9 +34,9 @@ pub enum Message {
         calls: Vec<Call>,
         /// Whether the library may have called the outermost frame, as a simulation calls a closure of the user's. If
         /// not, the frame belongs to a thread that the user started.
-        lent: bool,
+        called_by_library: bool,
         /// Whether the crash happened on the main thread, which runs the cells.
-        first: bool,
+        on_main_thread: bool,
     },
     /// The cell has ended.
     Ended(Outcome),
@@ -163,8 +163,8 @@ impl Message {
             }
             // A crashing process cannot allocate, so `tell` in `src/pillars/calls.rs` writes this JSON by hand. The two
             // formats must match.
-            Self::Crash { calls, lent, first } => {
-                json!({ "kind": "crash", "lent": lent, "first": first, "calls": calls })
+            Self::Crash { calls, called_by_library, on_main_thread } => {
+                json!({ "kind": "crash", "lent": called_by_library, "first": on_main_thread, "calls": calls })
             }
             Self::Ended(outcome) => json!({
                 "kind": "outcome", "fault": outcome.fault.as_ref().map(Fault::to_json), "put": outcome.put,
@@ -202,8 +202,8 @@ impl Message {
             "comm" => Self::Comm(Comm::from_json(&told)?),
             "crash" => Self::Crash {
                 calls: calls(&told["calls"]),
-                lent: told["lent"] == true,
-                first: told["first"] == true,
+                called_by_library: told["lent"] == true,
+                on_main_thread: told["first"] == true,
             },
             "outcome" => Self::Ended(Outcome {
                 fault: Fault::from_json(&told["fault"]),
@@ -263,7 +263,7 @@ mod tests {
             Message::Progress(progress),
             Message::Ask { prompt: "?".to_owned(), password: true },
             Message::Comm(comm),
-            Message::Crash { calls, lent: true, first: false },
+            Message::Crash { calls, called_by_library: true, on_main_thread: false },
             Message::Ended(Outcome::default()),
             Message::Ended(Outcome {
                 fault: Some(fault),

@@ -5,7 +5,7 @@
 //! comment, therefore gives new names to the crate and to all crates that use it, and only those are compiled again.
 
 use super::definition::Definition;
-use super::scopes::{Layout, Needs, Scopes};
+use super::scopes::{Layout, Scopes, Uses};
 use crate::compiler::{CRATE_PREFIX, HEADER, uses_files_or_env};
 use crate::library::hex;
 use crate::lines::Lines;
@@ -53,7 +53,7 @@ pub fn crates(
 ) -> (Vec<Crate>, BTreeMap<usize, String>) {
     let mut crates: Vec<Crate> = vec![];
     let mut homes = BTreeMap::new();
-    let needs: Vec<Needs> = (0..scopes.places.len()).map(|at| scopes.needs(at)).collect();
+    let needs: Vec<Uses> = (0..scopes.places.len()).map(|at| scopes.needs(at)).collect();
     for group in groups(scopes, &needs) {
         let of = |at: &usize| &scopes.places[*at].definition;
         let needed = group.iter().flat_map(|at| &needs[*at].definitions);
@@ -121,7 +121,7 @@ fn written(definition: &Definition, symbol: Option<&str>, defined: bool) -> Stri
 }
 
 /// The definitions of each crate, in dependency order.
-fn groups(scopes: &Scopes, needs: &[Needs]) -> Vec<Vec<usize>> {
+fn groups(scopes: &Scopes, needs: &[Uses]) -> Vec<Vec<usize>> {
     let key = |at: usize| {
         let place = &scopes.places[at];
         match (place.set, &place.definition.item.kind) {

@@ -1,8 +1,8 @@
 //! A definition, and the facts that are read from its text.
 
 use super::text::{
-    Member, alias, called, declaration, derives_types, form_of, head, members, members_of_trait,
-    named, names_in, parse, plain, signature, types_of, without,
+    Member, alias, called_methods, declaration, derives_types, form_of, head, members,
+    members_of_trait, named, names_in, parse, plain, signature, types_of, without,
 };
 use crate::compiler::uses_files_or_env;
 use crate::parse::{Item, Kind, Mentions, Space, words};
@@ -76,7 +76,7 @@ impl Definition {
         }
         let layout = layout(&item, file, cell, &head, &members);
         let polars = polars::names_in(&Mentions::of(&[file.syntax().clone()]));
-        let (alias, calls, declaration) = (alias(file), called(file), declaration(file));
+        let (alias, calls, declaration) = (alias(file), called_methods(file), declaration(file));
         let derives_types = derives_types(text);
         Self {
             item,

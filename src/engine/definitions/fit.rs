@@ -26,7 +26,7 @@ fn last_of_each(new: &mut Vec<Definition>) -> Vec<String> {
     new.retain(|each| {
         let is_replaced = at.next() == Some(&true);
         if is_replaced && each.item.kind != Kind::Import {
-            let name = each.called();
+            let name = each.display_name();
             notices.push(format!(
                 "`{name}` is defined twice in this cell; the last definition is used\n"
             ));
@@ -62,7 +62,7 @@ impl Definitions {
         let mut misfits = Misfits::default();
         let mut warnings = vec![];
         loop {
-            let found = next.sort();
+            let found = next.split_into_crates();
             let order: Vec<String> = found.iter().map(|each| each.name.clone()).collect();
             let fresh: Vec<String> =
                 order.iter().filter(|name| !self.crates.contains_key(*name)).cloned().collect();
@@ -117,7 +117,7 @@ impl Definitions {
             each.names().iter().any(|own| *own == name) || each.has_member(name)
         };
         let found = self.waiting.iter().find(has)?;
-        let (called, cell) = (found.called(), found.cell);
+        let (called, cell) = (found.display_name(), found.cell);
         Some(format!(
             "`{called}` from cell {cell} does not compile with the new definitions: correct that cell and run it again"
         ))
@@ -224,7 +224,7 @@ impl Definitions {
             // The function does not compile with the older definitions either.
             let function = self.pinned.remove(at).function;
             self.waiting.push(function.clone());
-            return (function.called(), false);
+            return (function.display_name(), false);
         }
         self.list.retain(|each| !is_it(each));
         let can_go_on = match definition.item.kind {
@@ -241,7 +241,7 @@ impl Definitions {
             true => self.pinned.push(Pinned { function: definition.clone(), with: older }),
             false => self.waiting.push(definition.clone()),
         }
-        (definition.called(), goes_on)
+        (definition.display_name(), goes_on)
     }
 
     /// The earlier dependencies of this definition that have since been replaced, or that depend on a replaced definition.
@@ -286,7 +286,7 @@ impl Definitions {
 
 impl Definition {
     /// The name by which messages refer to this definition.
-    fn called(&self) -> String {
+    fn display_name(&self) -> String {
         self.names().into_iter().next().cloned().unwrap_or_else(|| match self.head.is_empty() {
             true => self.item.piece.text.trim().to_owned(),
             false => self.head.clone(),

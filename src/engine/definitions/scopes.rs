@@ -21,7 +21,7 @@ pub struct Place {
 
 /// The definitions and imports that a text uses.
 #[derive(Debug, Default)]
-pub struct Needs {
+pub struct Uses {
     /// Indices of definitions.
     pub definitions: BTreeSet<usize>,
     /// Indices of imports.
@@ -97,11 +97,11 @@ impl Scopes {
     }
 
     /// The dependencies of the definition with this index.
-    pub fn needs(&self, at: usize) -> Needs {
+    pub fn needs(&self, at: usize) -> Uses {
         let Place { definition, set, .. } = &self.places[at];
         // The names in a macro are resolved where the macro is called.
         if definition.item.kind == Kind::Macro {
-            return Needs::default();
+            return Uses::default();
         }
         let has_polars = !definition.polars.is_empty();
         let mut needs =
@@ -120,10 +120,11 @@ impl Scopes {
         calls: &BTreeSet<String>,
         since: u32,
         has_polars: bool,
-    ) -> Needs {
-        let mut needs = Needs::default();
+    ) -> Uses {
+        let mut needs = Uses::default();
         let mut open: Vec<&String> = words.iter().collect();
         let mut mentioned: BTreeSet<&String> = words.iter().collect();
+        let mut calls: BTreeSet<&String> = calls.iter().collect();
         loop {
             while let Some(word) = open.pop() {
                 for at in self.meant(set, word) {
@@ -135,6 +136,10 @@ impl Scopes {
                     // The words in a macro or an import count as words of the code that uses it.
                     if is_new && matches!(meant.item.kind, Kind::Import | Kind::Macro) {
                         open.extend(meant.words.iter().filter(|word| mentioned.insert(word)));
+                    }
+                    // A macro may call any word in its body or in its arguments as a method.
+                    if meant.item.kind == Kind::Macro {
+                        calls.extend(&mentioned);
                     }
                 }
             }
@@ -148,7 +153,8 @@ impl Scopes {
                     Some(from) => {
                         let inner = &self.definition(from).inner;
                         let is_mentioned = || inner.iter().any(|name| mentioned.contains(name));
-                        !inner.is_disjoint(calls) || import.item.names.is_empty() && is_mentioned()
+                        let is_called = inner.iter().any(|name| calls.contains(name));
+                        is_called || import.item.names.is_empty() && is_mentioned()
                     }
                     None => {
                         import.may_be_trait()

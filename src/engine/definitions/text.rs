@@ -46,7 +46,7 @@ pub fn named(file: &SourceFile) -> BTreeSet<String> {
 }
 
 /// The names after a `.` or a `::`, which may be methods of a trait.
-pub fn called(file: &SourceFile) -> BTreeSet<String> {
+pub fn called_methods(file: &SourceFile) -> BTreeSet<String> {
     let tokens = tokens(file).into_iter().filter(|token| !token.kind().is_trivia());
     let tokens: Vec<SyntaxToken> = tokens.collect();
     let is_called = |pair: &&[SyntaxToken]| {

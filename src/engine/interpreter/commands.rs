@@ -2,7 +2,7 @@
 
 use super::load;
 use super::shell::{self, failed};
-use super::{Rust, Started, settings};
+use super::{Rust, Started, evcxr_settings};
 use crate::compiler::Import;
 use crate::diagnostics::without_crates;
 use crate::language::{language, quoted};
@@ -117,7 +117,7 @@ pub fn run(engine: &mut Rust, command: &str, io: &dyn CellIo) -> Result<(), Cell
     let (name, rest) = parts(command);
     match COMMANDS.iter().find(|(own, ..)| *own == name) {
         Some((.., run)) => run(engine, rest, io),
-        None => settings::take(name, io).unwrap_or_else(|| Err(failed(unknown(command)))),
+        None => evcxr_settings::take(name, io).unwrap_or_else(|| Err(failed(unknown(command)))),
     }
 }
 
@@ -143,7 +143,7 @@ impl Rust {
         self.start(Some(io))?;
         let Some(Started { compiler, .. }) = &self.started else { return Ok(()) };
         let prepared = |code: String| {
-            let cell = Cell { code, number: self.number };
+            let cell = Cell { code, number: self.cell_number };
             prepare(&split(&cell.code), &cell, &self.session, compiler)
         };
         let type_name = match prepared(format!("let {ASKED} = {expression};")) {
@@ -201,7 +201,7 @@ impl Rust {
             return Err(failed("`:env` needs a name and a value, as in `:env LEVEL=3`"));
         };
         let code = format!("unsafe {{ std::env::set_var({:?}, {:?}) }};", key.trim(), value.trim());
-        let cell = Cell { code, number: self.number };
+        let cell = Cell { code, number: self.cell_number };
         self.run_cell(&split(&cell.code), &cell, io)
     }
 
@@ -275,7 +275,7 @@ impl Rust {
         if !old.is_empty() {
             io.stdout(&format!("no longer available: {}, {OTHER_CRATE}\n", quoted(old.keys())));
         }
-        let number = self.number;
+        let number = self.cell_number;
         let ended = old.into_keys().map(|name| (name, Ended::Local(number, OTHER_CRATE)));
         self.session.ended.extend(ended);
     }

@@ -15,7 +15,7 @@ use pillars_kernel::{Cell, CellError, CellIo};
 impl Rust {
     /// Compiles a cell, with polars if the cell uses it. If polars is not built yet, it is built only when the cell fails
     /// without it and uses a name that certainly belongs to polars.
-    pub(super) fn prepare(
+    pub(super) fn prepare_with_polars_if_needed(
         &mut self,
         parts: &Split,
         cell: &Cell,

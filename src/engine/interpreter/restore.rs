@@ -113,7 +113,7 @@ impl Rust {
             // The old process ends first, to free its memory.
             started.child.end();
             started.child = Child::start(&program, memory::limit(), self.toolchain.as_ref())?;
-            started.number.store(started.child.number(), Ordering::Relaxed);
+            started.pid.store(started.child.pid(), Ordering::Relaxed);
             stopper.repeating();
             let mut left = Restored::default();
             let mut is_enough = false;

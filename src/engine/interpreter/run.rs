@@ -1,7 +1,7 @@
 //! Runs a compiled cell in the child process, and records the result in the session.
 
+use super::dbg_locations::WithPlaces;
 use super::faults::place_of;
-use super::places::WithPlaces;
 use super::{Rust, not_started};
 use crate::compiler::{Compile as _, Compiler, Source};
 use crate::parse::{Split, words};
@@ -71,8 +71,10 @@ impl Rust {
                     file == program.library || program.needs.iter().any(|need| need == file)
                 };
                 // The exception is an earlier cell's closure that the library calls for this cell, as in a simulation.
-                let is_lent = |file: &Path| death.lent && self.log.made(&program.handed, file);
-                let left = first.filter(|file| !death.first && !is_own(file) && !is_lent(file));
+                let is_lent =
+                    |file: &Path| death.called_by_library && self.log.made(&program.handed, file);
+                let left =
+                    first.filter(|file| !death.on_main_thread && !is_own(file) && !is_lent(file));
                 io.lost();
                 Err(self.died(&death, left))
             }
