@@ -27,9 +27,16 @@ TOOLCHAIN = [
     "lib/lib*",
     "lib/rustlib/{host}/bin/rust-lld",
     "lib/rustlib/{host}/bin/gcc-ld/ld.lld",
-    "lib/rustlib/{host}/lib/*.r*",
+    "lib/rustlib/{host}/lib/*.rlib",
+    "lib/rustlib/{host}/lib/*.rmeta",
     "lib/rustlib/{host}/lib/*.so",
 ]
+
+# Only test harnesses and profiled programs link these crates.
+WITHOUT_CRATES = ("libtest-", "libgetopts-", "libprofiler_builtins-")
+
+# The compiler's own programs and libraries, which work without their symbol tables.
+STRIPPED = ("libLLVM.so.", "librustc_driver-", "rust-lld")
 
 # What completion reads of the standard library, but for modules that cells hardly use and that are a third of it.
 PAGES = "share/doc/rust/html/std"
@@ -61,10 +68,12 @@ def gather_toolchain() -> None:
     sysroot, host = asked.splitlines()
     for pattern in TOOLCHAIN:
         for file in pathlib.Path(sysroot).glob(pattern.format(host=host)):
-            if file.is_file():
+            if file.is_file() and not file.name.startswith(WITHOUT_CRATES):
                 copy = SHARE / "toolchain" / file.relative_to(sysroot)
                 copy.parent.mkdir(parents=True, exist_ok=True)
                 shutil.copy(file, copy)
+                if file.name.startswith(STRIPPED):
+                    strip(copy, sysroot, host)
     without = shutil.ignore_patterns(*WITHOUT_PAGES)
     shutil.copytree(pathlib.Path(sysroot) / PAGES, SHARE / "toolchain" / PAGES, ignore=without)
     folder = SHARE / "licences"
@@ -72,6 +81,12 @@ def gather_toolchain() -> None:
     for name in ["COPYRIGHT.html", "COPYRIGHT-library.html"]:
         shutil.copy(pathlib.Path(sysroot) / "share/doc/rust" / name, folder / "rust")
     (folder / "crates.txt").write_text(licences.of_crates(ROOT))
+
+
+def strip(file: pathlib.Path, sysroot: str, host: str) -> None:
+    """With the toolchain's own objcopy: GNU's strip damages files that BOLT has rearranged, such as the compiler."""
+    objcopy = f"{sysroot}/lib/rustlib/{host}/bin/rust-objcopy"
+    run("env", f"LD_LIBRARY_PATH={sysroot}/lib", objcopy, "--strip-all", file)
 
 
 def pack_tightly(wheel: pathlib.Path) -> None:
