@@ -237,7 +237,7 @@ impl figure::Picture for Chart {
         let bars = if has_bars { ", with 95 % confidence intervals" } else { "" };
         let caption = format!("{lines}Dots: {dots}{bars}.");
         let beside = match series::moves_dots(self) {
-            true => " Where several would hide each other, they stand side by side.",
+            true => " Dots that would hide each other are drawn side by side.",
             false => "",
         };
         Some(format!("{caption}{beside}"))

@@ -311,16 +311,16 @@ impl Picture for SpaceTimeDiagram {
         let SpaceTime { events, messages, .. } = &self.drawn;
         let mut parts = vec!["Time goes to the right; arrows are messages."];
         if messages.iter().any(is_lost) {
-            parts.push("Cross: it did not arrive.");
+            parts.push("A cross marks a lost message.");
         }
         if messages.iter().any(is_under_way) {
-            parts.push("To the edge, without a head: it is under way at the end.");
+            parts.push("A line without an arrowhead is a message still in flight.");
         }
         if events.iter().any(|event| event.is_marked) {
-            parts.push("Diamond: the event to look at.");
+            parts.push("A diamond marks the event to look at.");
         }
         if self.cut.is_some() {
-            parts.push("Shaded: what is in the cut.");
+            parts.push("The shaded events are in the cut.");
         }
         Some(parts.join(" "))
     }

@@ -58,7 +58,7 @@ fn the_bundle_has_a_figure_a_picture_and_words() {
     assert_eq!(bundle.text("text/plain"), Some(words));
     let html = bundle.text("text/html").unwrap();
     assert!(html.contains("<figure") && html.contains("<img alt=\"Space-time diagram:"));
-    for part in ["Cross: it did not arrive.", "Diamond:", "Shaded: what is in the cut."] {
+    for part in ["A cross marks", "A diamond marks", "The shaded events are in the cut."] {
         assert!(html.contains(part), "{part}");
     }
     assert!(bundle.text("image/png").unwrap().starts_with("iVBORw0KGgo"));
@@ -90,7 +90,7 @@ fn messages_under_way_go_to_the_edge() {
     let words = diagram.words();
     assert!(words.contains("2 messages, 2 of which are under way at the end."), "{words}");
     let caption = diagram.caption().unwrap();
-    assert!(caption.contains("To the edge, without a head") && !caption.contains("Cross"));
+    assert!(caption.contains("still in flight") && !caption.contains("cross"));
     let (svg, frame) = (figure::svg(&diagram), Frame::of(3, diagram.range(), 0));
     let ends = ends_of_lines(&svg, "#5F5F5F");
     assert_eq!(ends.len(), 2, "{svg}");

@@ -36,9 +36,14 @@ impl Holds for Check {
         let is_apart = |digits: &usize| short(found, *digits) != short(limit, *digits);
         let digits = (4..=12).find(is_apart).unwrap_or(4);
         let middle = (least + most) / 2.0;
-        let expected = match most - least <= 1e-6 * middle.abs().max(1.0) {
-            true => short(middle, digits),
-            false => format!("{} to {}", short(least, digits), short(most, digits)),
+        let expected = if most == f64::INFINITY {
+            format!("at least {}", short(least, digits))
+        } else if least == f64::NEG_INFINITY {
+            format!("at most {}", short(most, digits))
+        } else if most - least <= 1e-6 * middle.abs().max(1.0) {
+            short(middle, digits)
+        } else {
+            format!("{} to {}", short(least, digits), short(most, digits))
         };
         let found = short(found, digits);
         ((least..=most).contains(&self.found), format!("found {found}, expected {expected}"))
@@ -195,6 +200,12 @@ mod tests {
     #[should_panic(expected = "claim failed: It is 44. (found 51.2, expected 40 to 48)")]
     fn a_claim_about_a_value_tells_the_one_that_was_found() {
         claim("It is 44.", between(51.2, 40.0, 48.0));
+    }
+
+    #[test]
+    fn a_range_may_be_open_at_one_end() {
+        assert_eq!(between(7.0, 15.0, f64::INFINITY).verdict().1, "found 7, expected at least 15");
+        assert_eq!(between(7.0, f64::NEG_INFINITY, 5.0).verdict().1, "found 7, expected at most 5");
     }
 
     #[test]

@@ -70,8 +70,14 @@ where
             }
         }
         let explained = [
-            (Mark::Offending, "With a thick orange frame: what no order can explain."),
-            (Mark::Pending, "Dashed: the client gave up and does not know."),
+            (
+                Mark::Offending,
+                "No order of the operations explains those with a thick orange frame.",
+            ),
+            (
+                Mark::Pending,
+                "A dashed frame means that the client timed out and does not know the result.",
+            ),
         ];
         let parts = explained.into_iter().filter(|(mark, _)| drawing.has(*mark));
         let caption: Vec<&str> = parts.map(|(_, text)| text).collect();

@@ -45,9 +45,9 @@ impl Diagram {
         let repair = tree.compare(a, b);
         let buckets: Vec<usize> = repair.differing.iter().map(|key| tree.bucket_of(*key)).collect();
         let sent = levels.iter().flatten().filter(|it| **it != Compared::Skipped).count();
-        let keys: Vec<String> = repair.differing.iter().map(u64::to_string).collect();
+        let keys: Vec<String> = repair.differing.iter().map(|key| format!("key {key}")).collect();
         let words = format!(
-            "A Merkle tree with {leaves} leaves. Of {} hashes {sent} are compared. Keys that differ: {}.",
+            "A Merkle tree with {leaves} leaves. Of {} hashes {sent} are compared. Differences: {}.",
             levels.iter().map(Vec::len).sum::<usize>(),
             listed(&keys)
         );

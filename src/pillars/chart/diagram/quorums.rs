@@ -71,7 +71,9 @@ impl Diagram {
         let words = format!("{}. In common: {}.", told.join("; "), named(&common));
         let caption = match common.is_empty() {
             true => "No node is in all of the sets.".to_owned(),
-            false => format!("Highlighted: in all of the sets ({}).", named(&common)),
+            false => {
+                format!("The highlight marks the nodes that are in every set: {}.", named(&common))
+            }
         };
         let height = TOP + ROW * (sets.len() as i32 + 1) + 20;
         let mut drawn = Self::new(title, height, words, &caption);

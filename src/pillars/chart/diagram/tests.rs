@@ -21,7 +21,7 @@ fn a_merkle_tree_names_the_keys_that_differ() {
     let mut b = a.clone();
     b.insert(7, 2);
     let told = words(&Diagram::merkle("Two replicas", &MerkleTree::new(2, 3), &a, &b));
-    assert!(told.contains("Of 15 hashes 7 are compared. Keys that differ: 7."), "{told}");
+    assert!(told.contains("Of 15 hashes 7 are compared. Differences: key 7."), "{told}");
 }
 
 #[test]
