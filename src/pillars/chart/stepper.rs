@@ -319,11 +319,11 @@ impl<'a> Moment<'a> {
         }
         for (line, label, at) in labels {
             let size = (label.chars().count().min(30) as i32 * 15 + 12, 36);
-            // A label stands on its arrow, or beside a short arrow whose head it would hide.
-            let (x, y) = at[0];
-            let beside = [(1, -1), (-1, -1), (1, 1), (-1, 1)]
-                .map(|(right, down)| (x + right * size.0 / 2, y + down * (size.1 / 2 + 6)));
-            let candidates = [at, beside].concat().into_iter().map(|at| Area::around(at, size));
+            // A label stands on its arrow, or beyond the tip of a short arrow whose head it would hide.
+            let (from, tip) = free.lines[line];
+            let x = tip.0 + (tip.0 - from.0).signum() * (size.0 / 2 + 22);
+            let beyond = [0, -size.1 / 2, size.1 / 2].map(|down| (x, tip.1 + down));
+            let candidates = at.into_iter().chain(beyond).map(|at| Area::around(at, size));
             let Some(place) = free.take(&candidates.collect::<Vec<_>>(), Some(line)) else {
                 continue;
             };

@@ -6,13 +6,13 @@ use crate::text::content;
 use pillars_models::number::{common_places, grouped, significant, thousands};
 
 /// A style that shrinks tables on a phone, so that their last columns stay on the screen.
-const NARROW: &str = "<style>@media(max-width:520px){.pillars-table{font-size:80%}\
+const NARROW: &str = "<style>@media(max-width:520px){.pillars-table{font-size:80%!important}\
                       .pillars-table :is(td,th){padding:.15em .35em!important}}</style>";
 
 /// A hint above a table that is still too wide for a phone, and the number of characters from which it is given.
 const SCROLLS: &str = "<style>@media(max-width:520px){.pillars-scrolls::before{content:\"↔ scroll to see the whole \
                        table\";font-size:80%;opacity:.7}}</style><div class=\"pillars-scrolls\"></div>";
-const PHONE: usize = 52;
+const PHONE: usize = 40;
 
 /// The formatted cells of a table, up to its row limit.
 pub(super) struct Grid {
