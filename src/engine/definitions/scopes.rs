@@ -137,8 +137,9 @@ impl Scopes {
                     if is_new && matches!(meant.item.kind, Kind::Import | Kind::Macro) {
                         open.extend(meant.words.iter().filter(|word| mentioned.insert(word)));
                     }
-                    // A macro may call any word in its body or in its arguments as a method.
+                    // A macro calls the methods in its body, and may call any word that is passed to it.
                     if meant.item.kind == Kind::Macro {
+                        calls.extend(&meant.calls);
                         calls.extend(&mentioned);
                     }
                 }

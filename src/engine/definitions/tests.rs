@@ -115,6 +115,12 @@ fn only_what_names_a_change_is_compiled_again() {
             ("fn g() { m!() }", 1),
             ("fn f() { 1; }", 2),
         ],
+        &[
+            ("trait T { fn t(&self) {} }", 1),
+            ("macro_rules! m { ($x:expr) => { $x.t() } }", 1),
+            ("fn f(x: i32) { m!(x) }", 1),
+            ("trait T { fn t(&self) { 1; } }", 2),
+        ],
         // A static is not recompiled when other definitions in its cell change.
         &[("static N: i32 = 1; fn f() {}", 2), ("static N: i32 = 1; fn f() { 1; }", 1)],
     ];
