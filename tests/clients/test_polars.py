@@ -65,6 +65,14 @@ class Polars(unittest.TestCase):
         self.run_cell('Table::new("").counts("n", &[7]).write_parquet("n.parquet")?;')
         self.assertEqual(self.value('Table::read_parquet("n.parquet")?.column("n")'), "[7.0]")
 
+    def test_a_frame_in_place_of_a_table_gets_advice(self) -> None:
+        self.run_cell('fn outputs(value: impl Rich) { display(value); }\nlet waits = df!("n" => [1])?;')
+        for code in ("let table: Table = waits.clone().into();", "outputs(waits.clone())", "outputs(&waits)"):
+            with self.subTest(code):
+                reply, _ = self.run_cell(code)
+                self.assertIn("write `Table::from(frame)`", "".join(reply["traceback"]))
+        self.assertEqual(self.run_cell("outputs(Table::from(waits))")[0]["status"], "ok")
+
     def test_functions_and_types_of_the_readers_hold_frames(self) -> None:
         self.run_cell("struct Log { frame: DataFrame }\nimpl Log { fn rows(&self) -> usize { self.frame.height() } }")
         self.run_cell('let log = Log { frame: df!("n" => [1, 2, 3])? };')
