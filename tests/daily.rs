@@ -80,6 +80,10 @@ fn an_exported_project_prints_what_its_notebook_prints() {
     let dir = scratch("export");
     fs::write(dir.join("more.rs"), "fn loaded() -> HashSet<u8> { [7].into() }").unwrap();
     fs::write(dir.join("number.txt"), "12").unwrap();
+    fs::create_dir_all(dir.join("shop/src")).unwrap();
+    let manifest = "[package]\nname = \"shop\"\nedition = \"2024\"\n[workspace]";
+    fs::write(dir.join("shop/Cargo.toml"), manifest).unwrap();
+    fs::write(dir.join("shop/src/lib.rs"), "pub fn price() -> u8 { 9 }").unwrap();
     let cells = [
         "fn rate() -> u32 { 2 }\nfn cost(n: u32) -> u32 { n * rate() }\nlet first = cost(10);\nfirst",
         "#[derive(Debug)] struct P { a: u8 }\nimpl P { fn get(&self) -> u8 { self.a } }\nlet p = P { a: 1 };\n(p.get(), &p)",
@@ -88,6 +92,7 @@ fn an_exported_project_prints_what_its_notebook_prints() {
         "let n: u8 = std::fs::read_to_string(\"number.txt\")?.parse()?;\nasync { n + 1 }.await // the last line",
         "struct Loud;\nimpl Drop for Loud { fn drop(&mut self) { println!(\"dropped\") } }\nlet loud = Loud;\ndrop(p)",
         "(0..50).map(|a| P { a, b: 0 }).collect::<Vec<_>>()",
+        ":dep shop = { path = \"shop\" }\nshop::price()",
         "fn main() { println!(\"a whole program\") }",
     ];
     fs::write(dir.join("a.ipynb"), notebook_of(&cells)).unwrap();

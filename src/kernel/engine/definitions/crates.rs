@@ -6,7 +6,7 @@
 
 use super::Definitions;
 use super::definition::Definition;
-use super::identity::{promises, written_impls};
+use super::identity::{captures, promises, written_impls};
 use super::scopes::{Key, Layout, Scopes, Uses};
 use crate::compiler::{CRATE_PREFIX, HEADER, uses_files_or_env};
 use crate::library::hex;
@@ -34,7 +34,7 @@ pub struct Crate {
     pub layouts: BTreeMap<String, Layout>,
     /// Whether it uses polars.
     pub with_polars: bool,
-    /// A hash of the text, which tells versions with the same name apart.
+    /// A hash of the text and of what its closures may call, which tells versions with the same name apart.
     pub version: String,
     /// What a later version must keep in order to get the same name.
     promises: BTreeSet<String>,
@@ -81,13 +81,24 @@ pub fn crates(
         });
         let layouts: BTreeMap<String, Layout> = layouts.collect();
         let is_plain = group.iter().all(|at| of(at).is_plain_function());
-        let mut promises =
-            if is_plain { BTreeSet::new() } else { promises(scopes, &group, &needs, &homes) };
+        let mut below = from.clone();
+        for other in crates.iter().rev() {
+            if below.contains(&other.name) {
+                below.extend(other.needs.iter().cloned());
+            }
+        }
+        let visible = homes.iter().filter(|(_, home)| below.contains(*home)).map(|(at, _)| at);
+        let captures =
+            captures(scopes, &group, &visible.chain(&group).copied().collect::<Vec<_>>());
+        let mut promises = match is_plain {
+            true => BTreeSet::new(),
+            false => &promises(scopes, &group, &needs, &homes) | &captures,
+        };
         promises.extend(layouts.iter().map(|(name, layout)| format!("{name} {}", layout.hash)));
         // An included file may have changed when the cell runs again, so the cell's number is part of the version.
         let reading = group.iter().map(of).filter(|each| uses_files_or_env(&each.item.piece.text));
         promises.extend(reading.map(|each| format!("by cell {:?}", each.cell)));
-        let version = hashed(&format!("{text} {with_polars}"));
+        let version = hashed(&format!("{text} {with_polars} {captures:?}"));
         let names: Vec<&String> = group.iter().flat_map(|at| of(at).names()).collect();
         let mut found = Crate {
             text,

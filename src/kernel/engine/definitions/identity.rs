@@ -11,6 +11,9 @@ use crate::parse::outline::Inside;
 use crate::parse::{Kind, words};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Standard traits whose implementation changes neither an inferred type nor how a receiver is passed.
+const NEUTRAL: [&str; 4] = ["Debug", "Default", "Display", "Error"];
+
 /// The promises of a crate with the definitions in `group`. `homes` has the crates of all that they need.
 pub fn promises(
     scopes: &Scopes,
@@ -68,6 +71,30 @@ pub fn promises(
         }
     }
     promises
+}
+
+/// For each function in `group` that may have closures, the `impl`s among `visible` that may decide what they capture: by a
+/// method that hides another one, or by changing an inferred type.
+pub fn captures(scopes: &Scopes, group: &[usize], visible: &[usize]) -> BTreeSet<String> {
+    let all = || visible.iter().map(|at| scopes.definition(*at));
+    let macros = all().filter(|it| it.item.kind == Kind::Macro);
+    let in_macros: Vec<String> = macros.flat_map(|it| words(&it.item.piece.text)).collect();
+    let parts = group.iter().flat_map(|at| &scopes.definition(*at).outline.parts);
+    let promise = |(text, _): &(String, Inside)| {
+        let named: BTreeSet<String> = words(text).into_iter().chain(in_macros.clone()).collect();
+        let mut deciding = BTreeSet::new();
+        for it in all() {
+            let mut members = it.members();
+            members.retain(|member| named.contains(member));
+            let is_neutral =
+                NEUTRAL.iter().any(|name| it.head.starts_with(&format!("impl {name} ")));
+            if !members.is_empty() || it.is_of_trait() && !is_neutral {
+                deciding.insert((&it.head, members));
+            }
+        }
+        format!("{text} may call {deciding:?}")
+    };
+    parts.filter(|(_, inside)| *inside > Inside::Nothing).map(promise).collect()
 }
 
 /// The number of written `impl`s in a group, and the number to which empty ones fill them up. Beside a macro call there is
