@@ -14,18 +14,15 @@ DATA = ROOT / "target/wheel"
 SOURCES = ["src", "notebooks", "Cargo.toml", "Cargo.lock", "rust-toolchain.toml", "LICENSE"]
 
 
-def gather():
+def gather(sources=SOURCES):
     shutil.rmtree(DATA, ignore_errors=True)
     source = DATA / "data/share/pillars/source"
     source.mkdir(parents=True)
-    for name in SOURCES:
+    for name in sources:
         if (ROOT / name).is_dir():
             shutil.copytree(ROOT / name, source / name, ignore=shutil.ignore_patterns(".*", "*~", "target", "__pycache__", "node_modules", "exercises"))
         else:
             shutil.copy(ROOT / name, source)
-    if complete := os.environ.get("PILLARS_COMPLETE"):
-        # By wheel/complete.py. Links: it is a gigabyte.
-        shutil.copytree(complete, source.parent, copy_function=os.link, dirs_exist_ok=True)
     kernel = DATA / "data/share/jupyter/kernels/pillars"
     shutil.copytree(ROOT / "kernel-spec", kernel)
     spec = json.loads((kernel / "kernel.json").read_text())
@@ -34,11 +31,19 @@ def gather():
     (kernel / "kernel.json").write_text(json.dumps(spec, indent=2) + "\n")
 
 
-def prepare_metadata_for_build_wheel(*arguments):
-    gather()
-    return maturin.prepare_metadata_for_build_wheel(*arguments)
+def after_gathering(hook, sources):
+    """Maturin refuses to run any hook without the folder DATA."""
+
+    def gathered(*arguments, **options):
+        gather(sources)
+        return hook(*arguments, **options)
+
+    return gathered
 
 
-def build_wheel(*arguments):
-    gather()
-    return maturin.build_wheel(*arguments)
+prepare_metadata_for_build_wheel = after_gathering(maturin.prepare_metadata_for_build_wheel, SOURCES)
+build_wheel = after_gathering(maturin.build_wheel, SOURCES)
+# Without a copy of the sources, the program uses those of the checkout in which it was compiled.
+prepare_metadata_for_build_editable = after_gathering(maturin.prepare_metadata_for_build_editable, [])
+build_editable = after_gathering(maturin.build_editable, [])
+build_sdist = after_gathering(maturin.build_sdist, [])

@@ -1,7 +1,7 @@
-"""Builds the wheel that needs neither Rust nor a C compiler, for Linux: `python3 wheel/complete.py` says where it is.
+"""Builds a release for Linux into `target/wheels`: wheels that need neither Rust nor a C compiler, and the sdist.
 
-Beside what the small wheel has, it brings the compiler, the libraries for cells, the chapters' compiled cells, and the
-licences of all that.
+`pillars-kernel` has the program, the sources and the chapters. It depends on the other wheels, its *parts*: the Rust
+toolchain, the libraries for cells, and the chapters' compiled cells. PyPI accepts no file with all of them.
 """
 
 import os
@@ -9,109 +9,74 @@ import pathlib
 import shutil
 import subprocess
 import sys
-import zipfile
 
 import licences
+import parts
+import toolchain
 
-ROOT = pathlib.Path(__file__).parents[1]
+ROOT = pathlib.Path(__file__).resolve().parents[1]
 WHEELS = ROOT / "target/wheels"
+TOOLS = ROOT / "target/release-tools"
 
-# The program's data while it builds (PILLARS_HOME), and what of it goes into the wheel, laid out alike.
+# The program's data folder while it builds. The wheels install some of its folders as `share/pillars`.
 HOME = ROOT / "target/complete"
-SHARE = HOME / "share"
-LIBRARIES = ["library", "polars", "cells"]
 
-# What rustc reads when it compiles and links a cell, or a crate that a reader adds.
-TOOLCHAIN = [
-    "bin/rustc",
-    "lib/lib*",
-    "lib/rustlib/{host}/bin/rust-lld",
-    "lib/rustlib/{host}/bin/gcc-ld/ld.lld",
-    "lib/rustlib/{host}/lib/*.rlib",
-    "lib/rustlib/{host}/lib/*.rmeta",
-    "lib/rustlib/{host}/lib/*.so",
-]
-
-# Only test harnesses and profiled programs link these crates.
-WITHOUT_CRATES = ("libtest-", "libgetopts-", "libprofiler_builtins-")
-
-# The compiler's own programs and libraries, which work without their symbol tables.
-STRIPPED = ("libLLVM.so.", "librustc_driver-", "rust-lld")
-
-# What completion reads of the standard library, but for modules that cells hardly use and that are a third of it.
-PAGES = "share/doc/rust/html/std"
-WITHOUT_PAGES = ["arch", "ffi", "intrinsics", "os", "simd", "std_float"]
+# Each wheel is a project on PyPI, so their number must not depend on the build.
+POLARS_WHEELS = 3
 
 
 def main() -> None:
     if sys.platform != "linux":
-        sys.exit("this wheel can be built only on Linux: on other systems, cells are linked by the system's C compiler")
+        sys.exit("a release can be built only on Linux: on other systems, cells are linked by the system's C compiler")
+    rust = toolchain.Toolchain.of(ROOT)
+    run(sys.executable, "-m", "venv", TOOLS)
+    run(TOOLS / "bin/pip", "install", "--quiet", "--requirement", ROOT / "wheel/requirements.txt")
+    for folder in (HOME, WHEELS):
+        shutil.rmtree(folder, ignore_errors=True)
+    compile_libraries_and_chapters()
+    rust.copy(HOME)
+    (HOME / "licences/crates.txt").write_text(licences.of_crates(ROOT))
+    run(TOOLS / "bin/python", "-m", "build", "--sdist", "--outdir", WHEELS)
+    run(TOOLS / "bin/python", "-m", "build", "--wheel", "--outdir", HOME / "small")
+    pack(next((HOME / "small").glob("*.whl")), rust)
+    for file in sorted(WHEELS.iterdir()):
+        print(f"{file.stat().st_size / 1e6:5.1f} MB  {file}")
+    parts.check_sizes(WHEELS)
+
+
+def compile_libraries_and_chapters() -> None:
     run("cargo", "build", "--release", "--locked", "--bin", "pillars")
-    shutil.rmtree(HOME, ignore_errors=True)
     program = ROOT / "target/release/pillars"
     run(program, "install", "--wait", "--prefix", HOME / "jupyter")
     # Not the exercises, whose solutions would be among the compiled cells.
     run(program, "run", *sorted((ROOT / "notebooks").glob("*.ipynb")))
     # The index for completion is valid only for the files from which it was made.
     (HOME / "cells/names").unlink(missing_ok=True)
-    SHARE.mkdir()
-    for name in LIBRARIES:
-        (HOME / name).rename(SHARE / name)
-    gather_toolchain()
-    run(sys.executable, "-m", "pip", "wheel", "--no-deps", "--wheel-dir", WHEELS, ROOT)
-    wheel = max(WHEELS.glob("*.whl"), key=os.path.getmtime)
-    pack_tightly(wheel)
-    print(f"{wheel}: {wheel.stat().st_size // 1_000_000} MB")
 
 
-def gather_toolchain() -> None:
-    """With its licences, and those of the crates."""
-    asked = run("rustc", "--print", "sysroot", "--print", "host-tuple", capture=True)
-    sysroot, host = asked.splitlines()
-    for pattern in TOOLCHAIN:
-        for file in pathlib.Path(sysroot).glob(pattern.format(host=host)):
-            if file.is_file() and not file.name.startswith(WITHOUT_CRATES):
-                copy = SHARE / "toolchain" / file.relative_to(sysroot)
-                copy.parent.mkdir(parents=True, exist_ok=True)
-                shutil.copy(file, copy)
-                if file.name.startswith(STRIPPED):
-                    strip(copy, sysroot, host)
-    without = shutil.ignore_patterns(*WITHOUT_PAGES)
-    shutil.copytree(pathlib.Path(sysroot) / PAGES, SHARE / "toolchain" / PAGES, ignore=without)
-    folder = SHARE / "licences"
-    shutil.copytree(pathlib.Path(sysroot) / "share/doc/rust/licenses", folder / "rust")
-    for name in ["COPYRIGHT.html", "COPYRIGHT-library.html"]:
-        shutil.copy(pathlib.Path(sysroot) / "share/doc/rust" / name, folder / "rust")
-    (folder / "crates.txt").write_text(licences.of_crates(ROOT))
+def pack(small: pathlib.Path, rust: toolchain.Toolchain) -> None:
+    """Packs the parts, and then the small wheel again with a dependency on each."""
+    packer = parts.Packer(TOOLS / "bin/python", HOME, WHEELS)
+    version = small.name.split("-")[1]
+    terms = [ROOT / "LICENSE", HOME / "licences/crates.txt"]
+    library = parts.files_in(HOME / "library") + parts.files_in(HOME / "cells")
+    own = [parts.Part("pillars-library", version, "the library for cells and the compiled chapters", library, terms)]
+    for number, files in enumerate(parts.divide(parts.files_in(HOME / "polars"), POLARS_WHEELS), 1):
+        own.append(parts.Part(f"pillars-polars-{number}", version, "a share of the polars library", files, terms))
+    # One tag for all of them, so that an installer never chooses a wheel whose dependencies it cannot install.
+    tag = parts.tag_for([ROOT / "target/release/pillars", *(file for part in own for file in part.files)])
+    for part in own:
+        packer.pack(part, tag)
+    bundled = rust.parts(HOME)
+    for part in bundled:
+        packer.pack(part, parts.tag_for(parts.files_in(HOME / toolchain.FOLDER)))
+    packer.complete(small, own + bundled, parts.files_in(HOME / "licences"), tag)
 
 
-def strip(file: pathlib.Path, sysroot: str, host: str) -> None:
-    """With the toolchain's own objcopy: GNU's strip damages files that BOLT has rearranged, such as the compiler."""
-    objcopy = f"{sysroot}/lib/rustlib/{host}/bin/rust-objcopy"
-    run("env", f"LD_LIBRARY_PATH={sysroot}/lib", objcopy, "--strip-all", file)
-
-
-def pack_tightly(wheel: pathlib.Path) -> None:
-    """By LZMA: pip unpacks that as well, and by deflate the wheel would be half as large again."""
-    packed = wheel.with_suffix(".new")
-    with zipfile.ZipFile(wheel) as old, zipfile.ZipFile(packed, "w") as new:
-        for entry in old.infolist():
-            content = old.read(entry)
-            entry.compress_type = zipfile.ZIP_LZMA
-            new.writestr(entry, content)
-    packed.replace(wheel)
-
-
-def run(*words: str | pathlib.Path, capture: bool = False) -> str:
-    # Polars at full speed, whatever is set for tests. PILLARS_COMPLETE is for backend.py.
-    env = os.environ | {
-        "PILLARS_HOME": str(HOME),
-        "PILLARS_SOURCE": str(ROOT),
-        "PILLARS_QUICK": "0",
-        "PILLARS_COMPLETE": str(SHARE),
-    }
-    output = subprocess.PIPE if capture else None
-    return subprocess.run(words, cwd=ROOT, env=env, check=True, stdout=output, text=True).stdout
+def run(*words: str | pathlib.Path) -> None:
+    # Polars at full speed, whatever is set for tests.
+    env = os.environ | {"PILLARS_HOME": str(HOME), "PILLARS_SOURCE": str(ROOT), "PILLARS_QUICK": "0"}
+    subprocess.run(words, cwd=ROOT, env=env, check=True)
 
 
 if __name__ == "__main__":

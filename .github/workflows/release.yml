@@ -1,5 +1,5 @@
-# For each tag: the tests that take too long for .ci/run, and then the wheel that needs neither Rust nor a C compiler,
-# which is built, tested, and attached to the release.
+# For each tag: the tests that take too long for .ci/run, and wheel/release, which builds the wheels and tests them. The
+# files go to the GitHub release, and to PyPI if the repository's variable PUBLISH_TO_PYPI is `true`.
 name: release
 
 on:
@@ -7,7 +7,7 @@ on:
     tags: ["v*"]
 
 permissions:
-  contents: write
+  contents: read
 
 jobs:
   tests:
@@ -19,30 +19,53 @@ jobs:
           # The notebooks of earlier versions come from the history.
           fetch-depth: 0
       - name: All chapters in all clients, the notebooks and examples of earlier versions, and the fuzzers
-        run: cargo test --locked --test release -- --skip the_complete_wheel
+        run: cargo test --locked --test release
       - name: The reliability of the labs' judge over many seeds
         run: LAB_SEEDS=10 cargo test --locked --test labs -- --ignored
       - name: The reliability of check_replica over many seeds
         run: cargo test --locked --test models check_replica -- --ignored
-  wheel:
-    needs: tests
-    # Not the latest: what is built here runs on systems that are as new as this one, or newer.
-    runs-on: ubuntu-22.04
+  wheels:
+    runs-on: ubuntu-latest
+    container:
+      # This image, and not the runner, decides which glibc the wheels need.
+      image: rust:1.95.0-bookworm
+      # For the mounts of the test in a minimal Debian, and for the namespaces in which a submission is graded.
+      options: --privileged
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
-      - name: Build the wheel
+        with:
+          fetch-depth: 0
+      - name: Install what the script needs
         run: |
+          apt-get update && apt-get install --yes python3-venv chromium debootstrap
           rustup component add rust-docs
-          python3 wheel/complete.py
-      - name: Test it where there is only Python
-        run: |
-          python3 -m venv target/clients
-          target/clients/bin/pip install jupyter_client nbformat
-          PILLARS_WHEEL=$(ls "$PWD"/target/wheels/*.whl) target/clients/bin/python tests/clients/test_complete_wheel.py
-      - name: Attach it to the release
+          git config --system --add safe.directory '*'
+      - run: wheel/release
+      - uses: actions/upload-artifact@v6
+        with:
+          name: wheels
+          path: target/wheels
+  publish:
+    needs: [tests, wheels]
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+      id-token: write
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          name: wheels
+          path: dist
+      - name: Attach the files to the release
         env:
           GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
         run: |
           gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes
-          gh release upload "$GITHUB_REF_NAME" target/wheels/*.whl --clobber
+          gh release upload "$GITHUB_REF_NAME" dist/* --clobber
+      - if: ${{ vars.PUBLISH_TO_PYPI == 'true' }}
+        uses: pypa/gh-action-pypi-publish@release/v1
+        with:
+          # The wheels of the toolchain change only with Rust.
+          skip-existing: true

@@ -28,7 +28,7 @@ impl Background {
 pub fn begin() {
     let Ok(program) = env::current_exe() else { return };
     let Ok(library) = Library::locate() else { return };
-    // The complete wheel brings the libraries along, so cargo may be missing.
+    // An administrator may have built the library for users who have no cargo.
     if Polars::locate(&library).is_ok() || !library.toolchain().has_cargo() {
         return;
     }

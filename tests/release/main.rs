@@ -1,4 +1,5 @@
 //! The tests that take too long for `.ci/run`. The release workflow runs them: `cargo test --test release`.
+//! `wheel/release` runs the Python tests beside this file on the wheels that it has built.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -8,14 +9,6 @@ mod earlier;
 use common::{jupyter, shown};
 use std::path::Path;
 use std::process::Command;
-
-/// Builds the wheel first, unless `PILLARS_WHEEL` names one.
-#[test]
-fn the_complete_wheel_needs_neither_rust_nor_a_c_compiler() {
-    let test = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/test_complete_wheel.py");
-    let ran = jupyter("python").arg(test).output().unwrap();
-    assert!(ran.status.success(), "{}", shown(&ran));
-}
 
 /// The fuzzers are a workspace of their own, so no other test compiles them.
 #[test]

@@ -61,7 +61,7 @@ fn compile(
         .arg(format!("-Ldependency={}", dir.display()))
         .args(imports.iter().map(import))
         .arg(format!("-Clink-arg=-Wl,-rpath,{origin}"))
-        .arg(format!("-Clink-arg=-Wl,-rpath,{origin}/../../toolchain/{}", inside.display()))
+        .arg(format!("-Clink-arg=-Wl,-rpath,{origin}/../../rust/{}", inside.display()))
         .arg(format!("-Clink-arg=-Wl,-rpath,{}", std_dir.display()))
         .arg(&source)
         .output()

@@ -22,7 +22,7 @@ pub struct Toolchain {
 }
 
 /// The path of a bundled compiler, relative to the files that are installed with the program.
-const INSTALLED: &str = "toolchain/bin/rustc";
+const INSTALLED: &str = "rust/bin/rustc";
 
 impl Toolchain {
     /// Finds the compiler that was installed with this program and built its libraries. Without one, it asks `RUSTC` or
