@@ -262,7 +262,7 @@ fn the_result_of_a_prediction_is_hidden() {
                 let html = &cell["outputs"][0]["data"]["text/html"];
                 assert_eq!(html[0], "<!-- click to show -->\n", "{name}, cell {id}");
                 hidden += 1;
-            } else if metadata["tags"] == serde_json::json!(["claims"]) {
+            } else if crate::has_tag(cell, &["claims"]) {
                 assert!(
                     text.starts_with("// Checks"),
                     "{name}: the first line of {id} shows a claim"
