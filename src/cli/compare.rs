@@ -5,6 +5,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use pillars_jupyter::non_finite;
 use pillars_prebuild::Environment;
 use serde_json::Value;
 use similar::TextDiff;
@@ -53,7 +54,7 @@ pub fn differences(kept: &[Value], now: &[Value]) -> Vec<Difference> {
                     before.pop();
                 }
             }
-            let what = difference(&before, &after)?;
+            let what = non_finite::restored(difference(&before, &after)?);
             Some(Difference { cell: cell_name(index, kept), what })
         })
         .collect()

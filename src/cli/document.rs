@@ -8,6 +8,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
+use pillars_jupyter::non_finite;
 use pillars_prebuild::Environment;
 use serde_json::ser::{Formatter, PrettyFormatter, Serializer};
 use serde_json::{Value, json};
@@ -42,7 +43,7 @@ impl Document {
     /// Reads a notebook from the text of its file; `path` is for messages.
     pub fn parse(path: &Path, text: &str) -> Result<Self> {
         let name = path.display();
-        let mut root: Value = serde_json::from_str(text).map_err(|error| {
+        let mut root = non_finite::parse(text).map_err(|error| {
             anyhow!(
                 "{name} is not a valid notebook: it is not JSON ({error}); restore it from a backup"
             )
@@ -98,7 +99,7 @@ impl Document {
             Serializer::with_formatter(&mut bytes, Python(PrettyFormatter::with_indent(b" ")));
         serde::Serialize::serialize(&sorted(root), &mut serializer)?;
         bytes.push(b'\n');
-        Ok(bytes)
+        Ok(non_finite::restored(String::from_utf8(bytes)?).into_bytes())
     }
 
     /// Writes the notebook to `path`: whole, or not at all. If the file there was changed since it was

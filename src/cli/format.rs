@@ -8,6 +8,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context as _, Result, anyhow, bail};
 use clap::Args;
+use pillars_jupyter::non_finite;
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, json};
 use similar::TextDiff;
@@ -52,7 +53,8 @@ impl Format {
         let rustfmt = Rustfmt::new(program, whole.parent().unwrap_or(&whole))?;
         let old = fs::read_to_string(path)?;
         let document = Document::parse(path, &old)?;
-        let places = sources(&old).with_context(|| format!("cannot find the cells of {name}"))?;
+        let places = sources(&non_finite::blanked(&old))
+            .with_context(|| format!("cannot find the cells of {name}"))?;
         let mut changes = vec![];
         for ((index, cell), place) in document.cells().iter().enumerate().zip(places) {
             let Some(source) = cell["source"].as_str().filter(|_| cell["cell_type"] == "code")

@@ -15,6 +15,7 @@
 //! | [`Interpreter`], [`Assistant`], [`Interrupter`] | a language: cells, completion, interrupts |
 //! | [`CellIo`], [`Media`], [`CommMessage`] | what a cell shows, asks and sends |
 //! | [`Client`], [`Codec`], [`Message`] | a client: its sockets, and messages as signed frames |
+//! | [`non_finite`] | a reader of notebooks: the numbers that Python writes and JSON lacks |
 //! | [`echo`] | an interpreter that compiles nothing, for tests and as an example |
 //!
 //! Four loops share a `kernel::Kernel`. The shell loop queues cells for the interpreter's thread and answers other
@@ -33,6 +34,7 @@ mod history;
 mod interpreter;
 mod iopub;
 mod kernel;
+pub mod non_finite;
 mod session;
 mod signature;
 mod sockets;

@@ -3,6 +3,7 @@
 //! know come back to the client unchanged in `parent_header`.
 
 use crate::error::WireError;
+use crate::non_finite::as_null;
 use crate::signature::{Signer, signer};
 use bytes::Bytes;
 use serde_json::{Map, Value, json};
@@ -122,7 +123,8 @@ impl Codec {
 }
 
 fn object(part: &'static str, frame: &Bytes) -> Result<Object, WireError> {
-    match serde_json::from_slice(frame) {
+    let text = std::str::from_utf8(frame).map_err(|_| WireError::Part(part))?;
+    match serde_json::from_str(text).or_else(|_| serde_json::from_str(&as_null(text))) {
         Ok(Value::Object(object)) => Ok(object),
         _ => Err(WireError::Part(part)),
     }
@@ -188,6 +190,15 @@ mod tests {
         assert_eq!(back.header, message().header);
         assert_eq!(back.identities, message().identities);
         assert_eq!(back.buffers, message().buffers);
+    }
+
+    #[test]
+    fn numbers_that_json_lacks_arrive_as_null() {
+        let mut open = Codec::new("", "").unwrap();
+        let mut frames = open.encode(&message());
+        frames[6] = Bytes::from_static(br#"{"code": "NaN", "data": [NaN, -Infinity]}"#);
+        let content = open.decode(&frames).unwrap().content;
+        assert_eq!(json!(content), json!({"code": "NaN", "data": [null, null]}));
     }
 
     /// What an attacker or a broken client may send, and why it is refused.

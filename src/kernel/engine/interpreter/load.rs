@@ -5,7 +5,7 @@ use super::{Rust, not_started};
 use crate::definitions::remainder;
 use crate::parse::{Item, Joined, Kind, Split, Unloadable, split_with};
 use crate::syntax::error_in_file;
-use pillars_jupyter::{Cell, CellError, CellIo};
+use pillars_jupyter::{Cell, CellError, CellIo, non_finite};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -124,7 +124,7 @@ impl<'a> Loaded<'a> {
         let Ok(text) = std::fs::read(notebook) else {
             return Err(Unloadable::Other(format!("there is no notebook `{name}`")));
         };
-        let json: Value = serde_json::from_slice(&text).unwrap_or_default();
+        let json = non_finite::parse(str::from_utf8(&text).unwrap_or_default()).unwrap_or_default();
         let Some(cells) = json["cells"].as_array() else {
             return Err(Unloadable::Other(format!(
                 "`{name}` is not a notebook: `:load` reads files that end in .ipynb or .rs"
