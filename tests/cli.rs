@@ -320,6 +320,87 @@ fn a_jupyterlab_without_sliders() {
     assert!(!lab());
 }
 
+/// `lab` gets no further than the kernelspec here, because PATH is empty.
+#[test]
+fn lab_registers_the_kernel_unless_another_one_works() {
+    let dir = Folder::new("register");
+    let (data, other) = (dir.0.join("data"), dir.file("other", ""));
+    let spec = data.join("kernels/pillars/kernel.json");
+    let run = |arguments: &[&str]| {
+        let mut program = pillars(&dir, arguments);
+        program.env("PATH", dir.0.join("bin")).env_remove("RUSTC").env("JUPYTER_DATA_DIR", &data);
+        said(&program.env("PILLARS_HOME", dir.0.join("home")).output().unwrap())
+    };
+    let starting = |program: &Path| {
+        serde_json::json!({"argv": [program, "kernel"], "language": "rust"}).to_string()
+    };
+    for (before, stays, advice) in [
+        (None, false, "kernelspec: "),
+        (Some(starting(&dir.0.join("gone"))), false, "kernelspec: "),
+        (Some(starting(&other)), true, "pillars install` if they should use this one"),
+        (Some("{\"argv\": [\"python\"]}".to_owned()), true, "pillars install --name"),
+    ] {
+        if let Some(text) = &before {
+            fs::create_dir_all(spec.parent().unwrap()).unwrap();
+            fs::write(&spec, text).unwrap();
+        }
+        let text = run(&["lab"]);
+        assert!(text.contains(advice), "{text}");
+        assert_eq!(Some(fs::read_to_string(&spec).unwrap()) == before, stays, "{text}");
+        let text = run(&["uninstall", "--all"]);
+        assert!(!text.contains("pillars: "), "{text}");
+        assert_eq!(fs::read_to_string(&spec).ok(), before.filter(|_| stays), "{text}");
+    }
+    fs::remove_file(&spec).unwrap();
+    run(&["lab"]);
+    assert!(spec.exists());
+    run(&["uninstall", "--all", "--prefix", "env"]);
+    assert!(!spec.exists());
+}
+
+/// The program is ENV/bin/pillars, started through a link, and PATH has no Python. Scripts stand for the installers.
+#[test]
+fn lab_uses_the_python_beside_the_program() {
+    let dir = Folder(Path::new(env!("CARGO_TARGET_TMPDIR")).join("beside"));
+    let _ = fs::remove_dir_all(&dir.0);
+    let (env, bin, log) = (dir.0.join("env/bin"), dir.0.join("bin"), dir.0.join("log"));
+    fs::create_dir_all(&env).unwrap();
+    fs::create_dir_all(&bin).unwrap();
+    fs::hard_link(PILLARS, env.join("pillars")).unwrap();
+    std::os::unix::fs::symlink(env.join("pillars"), bin.join("pillars")).unwrap();
+    let lab = |lacks_jupyterlab: u8, has_ensurepip: &str| {
+        let answers = format!(
+            "case \"$2\" in *jupyterlab*) exit {lacks_jupyterlab};; import*) printf '3.12.1\\n/usr\\n{has_ensurepip}\\n';; *) echo python \"$@\" >> \"$LOG\";; esac"
+        );
+        script(&env, "python3", &answers);
+        fs::write(&log, "").unwrap();
+        let mut lab = Command::new(bin.join("pillars"));
+        lab.arg("lab").env_clear().env("PATH", &bin).env("HOME", &dir.0).env("LOG", &log);
+        let ran = lab.env("PILLARS_SOURCE", env!("CARGO_MANIFEST_DIR")).output().unwrap();
+        said(&ran) + &fs::read_to_string(&log).unwrap()
+    };
+    let text = lab(0, "False");
+    assert!(text.contains("python -m jupyter --paths") && !text.contains("venv"), "{text}");
+    let text = lab(1, "False");
+    assert!(
+        text.contains("env/bin/python3) cannot create") && text.contains("uv on PATH"),
+        "{text}"
+    );
+    let text = lab(1, "True");
+    assert!(text.contains("python -m venv"), "{text}");
+
+    script(
+        &bin,
+        "uv",
+        "echo uv \"$@\" >> \"$LOG\"; [ $1 = --version ] || { echo offline >&2; exit 2; }",
+    );
+    let beside = format!("--python {}", env.canonicalize().unwrap().join("python3").display());
+    let text = lab(1, "False");
+    assert!(text.contains(&beside) && text.contains("offline") && !text.contains("pip,"), "{text}");
+    let text = lab(1, "True");
+    assert!(text.contains("trying pip") && text.contains("python -m venv"), "{text}");
+}
+
 #[test]
 fn a_checkout_that_is_gone() {
     let dir = Folder::new("gone");

@@ -1,4 +1,4 @@
-//! The commands for daily work on notebooks: `fmt`, `export`, and `run` with jupytext's files.
+//! The commands for daily work on notebooks: `fmt`, `export`, `lint`, and `run` with jupytext's files.
 
 mod common;
 
@@ -170,4 +170,49 @@ fn jupytexts_files_run_also_beyond_an_error() {
     ] {
         expect(&dir, command, 1, "jupytext --to ipynb");
     }
+}
+
+#[test]
+fn nan_and_infinity_are_read_and_written_back() {
+    let dir = scratch("non-finite");
+    let numbers = "\"metadata\":{\"x\":[NaN,Infinity,-Infinity,\"NaN\"]}";
+    let file = |cells: &[&str]| notebook_of(cells).replace("\"metadata\":{}", numbers);
+    let read = || fs::read_to_string(dir.join("a.ipynb")).unwrap();
+    fs::write(dir.join("b.ipynb"), file(&["fn one() -> u8 { 1 }"])).unwrap();
+    fs::write(dir.join("a.ipynb"), file(&[":load b.ipynb\nassert!(one( ) == 1);"])).unwrap();
+    expect(&dir, &["fmt", "a.ipynb"], 0, "formatted 1 cell");
+    assert_eq!(read(), file(&[":load b.ipynb\nassert!(one() == 1);"]));
+    expect(&dir, &["run", "--in-place", "a.ipynb"], 0, "");
+    assert!(read().replace([' ', '\n'], "").contains(numbers), "{}", read());
+    for command in ["check", "accept", "lint", "text", "export"] {
+        expect(&dir, &[command, "a.ipynb"], 0, "");
+    }
+    let shows = notebook_of(&["display(Json(\"[1]\"));"]);
+    fs::write(dir.join("a.ipynb"), shows).unwrap();
+    expect(&dir, &["accept", "a.ipynb"], 0, "");
+    let mut saved = read_notebook(&dir.join("a.ipynb"));
+    saved["cells"][0]["outputs"][0]["data"]["application/json"] = "@".into();
+    fs::write(dir.join("a.ipynb"), saved.to_string().replace("\"@\"", "[NaN]")).unwrap();
+    expect(&dir, &["check", "a.ipynb"], 1, "-  NaN\n");
+}
+
+#[test]
+fn lint_asks_for_the_tags_of_collapsed_cells_and_adds_them() {
+    let dir = scratch("tags");
+    let chapter = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/00-pillars.ipynb");
+    let mut notebook = read_notebook(&chapter);
+    for cell in notebook["cells"].as_array_mut().unwrap() {
+        if let Some(Value::Array(tags)) = cell["metadata"].get_mut("tags") {
+            tags.retain(|tag| !tag.as_str().unwrap().starts_with("hide-"));
+        }
+    }
+    fs::write(dir.join("a.ipynb"), notebook.to_string()).unwrap();
+    expect(
+        &dir,
+        &["lint", "a.ipynb"],
+        1,
+        "add `hide-input`, `hide-code`, `hide-output` to its tags",
+    );
+    expect(&dir, &["lint", "--fix", "a.ipynb"], 0, "added tags to");
+    assert!(fs::read(dir.join("a.ipynb")).unwrap() == fs::read(chapter).unwrap());
 }

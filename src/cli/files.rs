@@ -55,6 +55,13 @@ pub fn hint(error: &io::Error) -> &'static str {
     }
 }
 
+/// A hash for the name of a file, which is the same in all versions of this program (FNV-1a).
+pub fn hash(text: &str) -> u64 {
+    text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
+        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

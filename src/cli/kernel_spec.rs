@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::files::{hint, write_whole};
 use crate::kernel::Engine;
-use crate::python;
+use crate::python::{self, program};
 
 const TEMPLATE: &str = include_str!("../../kernel-spec/kernel.json");
 
@@ -53,6 +53,11 @@ impl Selection {
     /// For this user, under the usual name.
     pub fn user() -> Self {
         Self { user: true, sys_prefix: false, prefix: None, name: DEFAULT_NAME.to_owned() }
+    }
+
+    /// Whether no option has chosen a place or a name.
+    pub fn is_default(&self) -> bool {
+        !self.user && !self.sys_prefix && self.prefix.is_none() && self.name == DEFAULT_NAME
     }
 
     /// The folder of the kernelspec, whether it exists or not.
@@ -120,8 +125,34 @@ pub fn executable(dir: &Path) -> Option<PathBuf> {
     Some(program.replace("{resource_dir}", &dir.to_string_lossy()).into())
 }
 
+/// Whose kernel a kernelspec starts.
+#[derive(PartialEq, Eq)]
+pub enum Owner {
+    /// There is no kernelspec, or its installation of Pillars is gone.
+    Nobody,
+    ThisProgram,
+    /// Another installation of Pillars, with the path of its program.
+    Installation(PathBuf),
+    OtherProgram,
+}
+
+/// The owner of the kernelspec in `dir`.
+pub fn owner(dir: &Path) -> Owner {
+    let Some(named) = executable(dir) else {
+        return if dir.join("kernel.json").exists() { Owner::OtherProgram } else { Owner::Nobody };
+    };
+    // Jupyter looks for a bare name on PATH. Joining leaves an absolute path as it is.
+    let path = env::var_os("PATH").unwrap_or_default();
+    let mut found = env::split_paths(&path).filter_map(|dir| dir.join(&named).canonicalize().ok());
+    match found.next() {
+        None => Owner::Nobody,
+        Some(other) if program().is_ok_and(|own| own == other) => Owner::ThisProgram,
+        Some(other) => Owner::Installation(other),
+    }
+}
+
 fn refuse_foreign(dir: &Path) -> Result<()> {
-    if dir.join("kernel.json").exists() && executable(dir).is_none() {
+    if owner(dir) == Owner::OtherProgram {
         bail!(
             "{} contains the kernel of another program: choose another name with --name",
             dir.display()
@@ -131,9 +162,8 @@ fn refuse_foreign(dir: &Path) -> Result<()> {
 }
 
 fn kernel_json(engine: Engine) -> Result<String> {
-    let program = env::current_exe().context("cannot find the path of this program")?;
     let mut spec: Value = serde_json::from_str(TEMPLATE)?;
-    spec["argv"][0] = Value::from(program.to_string_lossy().into_owned());
+    spec["argv"][0] = Value::from(program()?.to_string_lossy().into_owned());
     if engine == Engine::Evcxr
         && let Some(arguments) = spec["argv"].as_array_mut()
     {

@@ -12,17 +12,21 @@ use serde_json::Value;
 
 use crate::check::documents;
 use crate::document::{cell_name, has_tag};
-use crate::jupytext;
+use crate::{hiding, jupytext};
 
 /// Find what makes notebooks hard to read or to trust, without running them
 ///
 /// Reports long cells and long lines; cells that ran out of order, failed or wrote to standard error; unused names;
-/// pictures without alternative text; and notebooks without claims. The exit status is 1 if something is found.
+/// pictures without alternative text; collapsed cells that MyST or Quarto would show; and notebooks without claims. The
+/// exit status is 1 if something is found.
 #[derive(Args)]
 pub struct Lint {
     /// Notebooks or folders; a folder means all notebooks in it and its subfolders
     #[arg(required = true, value_name = "NOTEBOOK|DIR")]
     paths: Vec<PathBuf>,
+    /// Add the tags that collapsed cells lack, and save the notebooks
+    #[arg(long)]
+    fix: bool,
 }
 
 /// Limits for the lines of a cell, and for the characters of a line that fit beside JupyterLab's sidebar.
@@ -34,7 +38,17 @@ const ALGORITHM: usize = 70;
 impl Lint {
     pub fn run(self) -> Result<ExitCode> {
         let mut clean = true;
-        for (path, document) in documents(&self.paths)? {
+        for (path, mut document) in documents(&self.paths)? {
+            if self.fix {
+                let cells = document.cells_mut().iter_mut();
+                let changed: usize = cells.map(|cell| usize::from(hiding::add_tags(cell))).sum();
+                if changed > 0 && document.save(&path)? {
+                    let plural = if changed == 1 { "" } else { "s" };
+                    told!("{}: added tags to {changed} cell{plural}", path.display());
+                } else if changed > 0 {
+                    clean = false;
+                }
+            }
             for found in findings(document.cells(), !jupytext::is_text(&path)) {
                 let _ = writeln!(stdout(), "{}: {found}", path.display());
                 clean = false;
@@ -77,6 +91,12 @@ fn findings(cells: &[Value], has_outputs: bool) -> Vec<String> {
             if !has_loaded && words.get(defined).is_some_and(|count| *count == 1) {
                 tell(format!("defines `{defined}`, which is never used: use it or remove it"));
             }
+        }
+        let missing = hiding::missing_tags(cell).join("`, `");
+        if !missing.is_empty() {
+            tell(format!(
+                "is collapsed, but MyST or Quarto would show it: add `{missing}` to its tags, or run `pillars lint --fix`"
+            ));
         }
         if !has_outputs || has_tag(cell, "skip-execution") {
             continue;

@@ -10,6 +10,7 @@ macro_rules! told {
 
 mod accept;
 mod background;
+mod chapters;
 mod check;
 mod compare;
 mod doctor;
@@ -19,8 +20,10 @@ mod execution;
 mod export;
 mod files;
 mod format;
+mod hiding;
 mod install;
 mod judge;
+mod jupyterlab;
 mod jupytext;
 mod kernel;
 mod kernel_spec;
@@ -33,6 +36,7 @@ mod run;
 mod rustfmt;
 mod session;
 mod share;
+mod spoilers;
 mod text;
 mod uninstall;
 
@@ -53,6 +57,7 @@ struct Program {
 #[derive(Subcommand)]
 enum Command {
     Lab(lab::Lab),
+    Chapters(chapters::Chapters),
     Run(run::Run),
     Check(check::Check),
     Accept(accept::Accept),
@@ -75,6 +80,7 @@ fn main() -> ExitCode {
     pillars_evcxr::runtime_hook();
     let result = match Program::parse().command {
         Command::Lab(lab) => lab.run(),
+        Command::Chapters(chapters) => chapters.run(),
         Command::Run(run) => run.run(),
         Command::Check(check) => check.run(),
         Command::Accept(accept) => accept.run(),

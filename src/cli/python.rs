@@ -1,16 +1,17 @@
-//! The Python on PATH, and the Python environment in which `pillars lab` installs JupyterLab.
+//! Finds a Python, and makes the Python environment in which `pillars lab` installs JupyterLab.
 
 use std::env;
 use std::fs;
-use std::io::{BufRead as _, BufReader};
+use std::io::{BufRead as _, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::mpsc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
 use pillars_prebuild::data_dir;
 
-use crate::files::{hint, write_whole};
+use crate::files::{hash, hint, write_whole};
 use crate::progress::{Task, say};
 
 const REQUIREMENTS: &str = include_str!("lab-requirements.txt");
@@ -30,9 +31,15 @@ const PACKAGES: f64 = 90.0;
 /// The file that marks a complete environment: the list of its packages.
 const FINISHED: &str = "requirements.txt";
 
+/// The name of that list while its packages are being installed.
+const UNFINISHED: &str = "requirements.new";
+
+const NOT_INSTALLED: &str =
+    "cannot install JupyterLab: check the network connection and run `pillars lab` again";
+
 const MONTH: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
-/// How many of pip's last lines an error shows.
+/// How many of an installer's last lines an error shows.
 const LAST_LINES: usize = 6;
 
 /// A Python that is new enough.
@@ -45,13 +52,35 @@ pub struct Python {
     makes_environments: bool,
 }
 
-/// The Python on PATH.
+/// The path of this program. Installers start it through a symbolic link, which macOS does not resolve.
+pub fn program() -> Result<PathBuf> {
+    env::current_exe().and_then(fs::canonicalize).context("cannot find the path of this program")
+}
+
+/// The Python environment in which this program is installed, as `ENV/bin/pillars`. It need not be active.
+fn around() -> Option<PathBuf> {
+    let folder = program().ok()?.parent()?.parent()?.to_owned();
+    folder.join("bin/python3").exists().then_some(folder)
+}
+
+/// The environment in which this program is installed, if it has JupyterLab.
+pub fn around_with_jupyterlab() -> Option<PathBuf> {
+    around().filter(|dir| has_jupyterlab(dir))
+}
+
+/// The Python beside this program, or else the one on PATH.
 pub fn find() -> Result<Python> {
+    find_where(|_| true)
+}
+
+/// The first Python that is `preferred`, or else the first of all.
+fn find_where(preferred: impl Fn(&Python) -> bool) -> Result<Python> {
     const ASK: &str = "import sys, importlib.util as u
 print('.'.join(map(str, sys.version_info[:3]))); print(sys.prefix); print(all(map(u.find_spec, ('venv', 'ensurepip'))))";
-    let mut refused = None;
-    for program in ["python3", "python"] {
-        let Ok(output) = Command::new(program).args(["-c", ASK]).stderr(Stdio::null()).output()
+    let (mut first, mut refused) = (None, None);
+    let beside = around().map(|dir| dir.join("bin/python3"));
+    for program in beside.into_iter().chain(["python3", "python"].map(PathBuf::from)) {
+        let Ok(output) = Command::new(&program).args(["-c", ASK]).stderr(Stdio::null()).output()
         else {
             continue;
         };
@@ -62,15 +91,21 @@ print('.'.join(map(str, sys.version_info[:3]))); print(sys.prefix); print(all(ma
             continue;
         };
         let python = Python {
-            program: PathBuf::from(program),
+            program,
             version: version.to_owned(),
             prefix: PathBuf::from(prefix),
             makes_environments: makes == "True",
         };
-        if python.is_new_enough() {
+        if !python.is_new_enough() {
+            refused.get_or_insert(python.version);
+        } else if preferred(&python) {
             return Ok(python);
+        } else {
+            first.get_or_insert(python);
         }
-        refused.get_or_insert(python.version);
+    }
+    if let Some(python) = first {
+        return Ok(python);
     }
     let (major, minor) = OLDEST;
     match refused {
@@ -85,30 +120,26 @@ print('.'.join(map(str, sys.version_info[:3]))); print(sys.prefix); print(all(ma
 
 /// The folder of the environment in which this program is installed, or else of the one of `python3` on PATH.
 pub fn sys_prefix() -> Result<PathBuf> {
-    // The program is `ENV/bin/pillars`, even if the environment is not active.
-    let program = std::env::current_exe().ok();
-    let own = program.as_deref().and_then(Path::parent).and_then(Path::parent);
-    match own.filter(|folder| folder.join("bin/python3").exists()) {
-        Some(own) => Ok(own.to_owned()),
-        None => Ok(find()?.prefix),
-    }
+    around().map_or_else(|| Ok(find()?.prefix), Ok)
 }
 
 /// The folder of our own environment, whether it exists or not. Each list of packages has its own folder,
 /// so that an update does not remove the files of a JupyterLab that is running.
 pub fn environment_dir() -> Result<PathBuf> {
-    let hash = REQUIREMENTS.bytes().fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    });
-    Ok(data_dir()?.join(format!("python/{hash:016x}")))
+    Ok(data_dir()?.join(format!("python/{:016x}", hash(REQUIREMENTS))))
 }
 
 /// Whether the environment is complete and its Python still exists: an update of the system may have removed it.
 pub fn environment_is_ready(dir: &Path) -> bool {
+    dir.join(FINISHED).exists() && has_jupyterlab(dir)
+}
+
+fn has_jupyterlab(dir: &Path) -> bool {
     const ASK: &str = "import importlib.util as u; raise SystemExit(not u.find_spec('jupyterlab'))";
-    let mut python = Command::new(dir.join("bin/python"));
-    without_outer(python.args(["-c", ASK])).stdout(Stdio::null()).stderr(Stdio::null());
-    dir.join(FINISHED).exists() && python.status().is_ok_and(|status| status.success())
+    let mut python = Command::new(dir.join("bin/python3"));
+    // In the user's folder, Python would take a subfolder `jupyterlab` for the package.
+    without_outer(python.args(["-c", ASK])).current_dir(dir);
+    python.stdout(Stdio::null()).stderr(Stdio::null()).status().is_ok_and(|status| status.success())
 }
 
 /// Marks the environment as used, and removes those that have not been used for a month.
@@ -140,23 +171,77 @@ pub fn set_up_environment(dir: &Path) -> Result<()> {
     if environment_is_ready(dir) {
         return Ok(());
     }
-    let python = find()?;
-    if !python.makes_environments {
-        bail!(
-            "Python {} on PATH cannot create virtual environments, because its modules venv and ensurepip are missing: install them (on Debian and Ubuntu with `apt install python3-venv`)",
-            python.version
-        );
-    }
+    let has_uv = finish(Command::new("uv").arg("--version"), &mut |_| {}).is_ok();
+    let for_pip = if has_uv { None } else { Some(with_pip()?) };
     let mut task = Task::new("Python environment with JupyterLab");
     task.at(0.0, "creating");
-    finish(
-        without_outer(Command::new(&python.program).args(["-m", "venv", "--clear"]).arg(dir)),
-        &mut |_| {},
-    )
-    .with_context(|| format!("cannot create a Python environment in {}", dir.display()))?;
-    let list = dir.join("requirements.new");
+    if let Some(python) = for_pip {
+        install_with_pip(&python, dir, &mut task)?;
+    } else if let Err(error) = install_with_uv(dir, &mut task) {
+        // Pip may know a mirror or a certificate, and uv does not read pip's settings.
+        let Ok(python) = with_pip() else { return Err(error) };
+        say(&format!("trying pip, because uv has failed:\n{}", error.root_cause()));
+        install_with_pip(&python, dir, &mut task)?;
+    }
+    let settings = dir.join("share/jupyter/lab/settings");
+    fs::create_dir_all(&settings)
+        .and_then(|()| write_whole(&settings.join("overrides.json"), SETTINGS.as_bytes()))
+        .with_context(|| format!("cannot write JupyterLab's settings in {}", settings.display()))?;
+    fs::rename(dir.join(UNFINISHED), dir.join(FINISHED))
+        .context("cannot complete the Python environment")?;
+    task.done("ready");
+    Ok(())
+}
+
+/// A Python that can create an environment with pip.
+fn with_pip() -> Result<Python> {
+    let python = find_where(|python| python.makes_environments)?;
+    if !python.makes_environments {
+        bail!(
+            "Python {} ({}) cannot create virtual environments, because its modules venv and ensurepip are missing: install them (on Debian and Ubuntu with `apt install python3-venv`), or put uv on PATH",
+            python.version,
+            python.program.display()
+        );
+    }
+    Ok(python)
+}
+
+/// Runs the command that creates an empty environment in `dir`, and returns the path of its list of packages.
+fn create(command: &mut Command, dir: &Path) -> Result<PathBuf> {
+    finish(without_outer(command), &mut |_| {})
+        .with_context(|| format!("cannot create a Python environment in {}", dir.display()))?;
+    let list = dir.join(UNFINISHED);
     write_whole(&list, REQUIREMENTS.as_bytes())
         .with_context(|| format!("cannot write {}", list.display()))?;
+    Ok(list)
+}
+
+fn install_with_uv(dir: &Path, task: &mut Task) -> Result<()> {
+    let uv = |arguments: &[&str]| {
+        let mut uv = Command::new("uv");
+        // Uv would read the settings of a project in the user's folder.
+        uv.args(arguments).args(["--color", "never"]).current_dir(dir.with_file_name(""));
+        uv
+    };
+    // Uv can also find or download a Python.
+    let any = |_| format!(">={}.{}", OLDEST.0, OLDEST.1).into();
+    let python = find().map_or_else(any, |python| python.program);
+    // An interrupted start has left a part of the environment. Its downloads are in uv's cache.
+    let _ = fs::remove_dir_all(dir);
+    let list = create(uv(&["venv"]).arg("--python").arg(python).arg(dir), dir)?;
+    task.at(0.1, "looking up packages");
+    let mut install = uv(&["pip", "install"]);
+    install.arg("--python").arg(dir.join("bin/python")).arg("-r").arg(list);
+    finish(without_outer(&mut install), &mut |line| match line.split(' ').next() {
+        Some("Resolved") => task.at(0.3, "downloading"),
+        Some("Prepared") => task.at(0.9, "installing"),
+        _ => {}
+    })
+    .context(NOT_INSTALLED)
+}
+
+fn install_with_pip(python: &Python, dir: &Path, task: &mut Task) -> Result<()> {
+    let list = create(Command::new(&python.program).args(["-m", "venv", "--clear"]).arg(dir), dir)?;
     let mut pip = Command::new(dir.join("bin/python"));
     pip.args([
         "-m",
@@ -186,16 +271,7 @@ pub fn set_up_environment(dir: &Path) -> Result<()> {
         };
         task.at(0.9 * f64::min(packages / PACKAGES, 1.0), &words);
     })
-    .context(
-        "cannot install JupyterLab: check the network connection and run `pillars lab` again",
-    )?;
-    let settings = dir.join("share/jupyter/lab/settings");
-    fs::create_dir_all(&settings)
-        .and_then(|()| write_whole(&settings.join("overrides.json"), SETTINGS.as_bytes()))
-        .with_context(|| format!("cannot write JupyterLab's settings in {}", settings.display()))?;
-    fs::rename(&list, dir.join(FINISHED)).context("cannot complete the Python environment")?;
-    task.done("ready");
-    Ok(())
+    .context(NOT_INSTALLED)
 }
 
 /// Locks the parent folder of the environments until the returned file is dropped.
@@ -225,37 +301,30 @@ fn without_outer(command: &mut Command) -> &mut Command {
 fn finish(command: &mut Command, line: &mut dyn FnMut(&str)) -> Result<()> {
     let mut child =
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
-    let stderr = child.stderr.take();
-    let complaints = std::thread::spawn(move || {
-        let lines = stderr
-            .into_iter()
-            .flat_map(|stream| BufReader::new(stream).lines().map_while(Result::ok));
-        lines.filter(|line| !line.trim().is_empty()).collect::<Vec<_>>()
-    });
-    let mut said = Vec::new();
-    for text in child
-        .stdout
-        .take()
-        .into_iter()
-        .flat_map(|out| BufReader::new(out).lines().map_while(Result::ok))
-    {
+    let (sender, lines) = mpsc::channel();
+    let forward = |stream: Box<dyn Read + Send>, is_complaint: bool| {
+        let sender = sender.clone();
+        std::thread::spawn(move || {
+            let mut lines = BufReader::new(stream).lines().map_while(Result::ok);
+            lines.try_for_each(|text| sender.send((text, is_complaint)))
+        });
+    };
+    if let (Some(stdout), Some(stderr)) = (child.stdout.take(), child.stderr.take()) {
+        forward(Box::new(stdout), false);
+        forward(Box::new(stderr), true);
+    }
+    drop(sender);
+    let (mut said, mut complaints) = (Vec::new(), Vec::new());
+    for (text, is_complaint) in lines.iter().filter(|(text, _)| !text.trim().is_empty()) {
         line(&text);
-        said.push(text);
+        if is_complaint { complaints.push(text) } else { said.push(text) }
     }
     let status = child.wait()?;
-    let complaints = complaints.join().unwrap_or_default();
     if status.success() {
         return Ok(());
     }
     let words = if complaints.is_empty() { said } else { complaints };
     bail!("{}", words[words.len().saturating_sub(LAST_LINES)..].join("\n"))
-}
-
-/// PATH with the programs of the environment `dir` first.
-pub fn path_with(dir: &Path) -> std::ffi::OsString {
-    let outer = env::var_os("PATH").unwrap_or_default();
-    let all = std::iter::once(dir.join("bin")).chain(env::split_paths(&outer));
-    env::join_paths(all).unwrap_or(outer)
 }
 
 #[cfg(test)]

@@ -9,26 +9,50 @@ use clap::Args;
 use pillars_prebuild::{cache_dir, data_dir};
 
 use crate::kernel::{CELLS_RUN, LOG};
-use crate::kernel_spec;
+use crate::kernel_spec::{self, Owner, Selection};
 
 /// Remove the kernel from Jupyter
 #[derive(Args)]
 pub struct Uninstall {
     #[command(flatten)]
-    selection: kernel_spec::Selection,
-    /// Also remove the library for cells, JupyterLab's environment and the caches; the history is kept
+    selection: Selection,
+    /// Also remove the kernel that `pillars lab` has registered, the library for cells, JupyterLab's environment and the caches; the history is kept
     #[arg(long)]
     all: bool,
 }
 
 impl Uninstall {
     pub fn run(self) -> Result<ExitCode> {
-        match kernel_spec::uninstall(&self.selection)? {
+        if !self.all {
+            self.remove_kernel(&self.selection)?;
+            return Ok(ExitCode::SUCCESS);
+        }
+        let dir = self.selection.dir()?;
+        match kernel_spec::owner(&dir) {
+            // `pillars lab` has left these alone, too.
+            Owner::Installation(program) if self.selection.is_default() => told!(
+                "{} stays, because it starts {}: `pillars uninstall` removes it",
+                dir.display(),
+                program.display()
+            ),
+            Owner::OtherProgram if self.selection.is_default() => {}
+            _ => self.remove_kernel(&self.selection)?,
+        }
+        let user = Selection::user();
+        if user.dir().is_ok_and(|dir| kernel_spec::owner(&dir) == Owner::ThisProgram) {
+            self.remove_kernel(&user)?;
+        }
+        remove_data()?;
+        Ok(ExitCode::SUCCESS)
+    }
+
+    fn remove_kernel(&self, selection: &Selection) -> Result<()> {
+        match kernel_spec::uninstall(selection)? {
             Some(dir) => told!("removed {}", dir.display()),
             None => {
                 let told = format!(
                     "there is no kernel in {}: if `jupyter kernelspec list` shows it elsewhere, choose it with --name, --prefix or --sys-prefix",
-                    self.selection.dir()?.display()
+                    selection.dir()?.display()
                 );
                 if !self.all {
                     bail!(told);
@@ -36,10 +60,7 @@ impl Uninstall {
                 told!("{told}");
             }
         }
-        if self.all {
-            remove_data()?;
-        }
-        Ok(ExitCode::SUCCESS)
+        Ok(())
     }
 }
 

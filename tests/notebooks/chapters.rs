@@ -275,6 +275,16 @@ fn the_result_of_a_prediction_is_hidden() {
     }
 }
 
+/// `pillars lint` requires this of chapters and assignments. It also holds for the project, which lint does not check.
+#[test]
+fn a_collapsed_cell_has_the_tags_that_book_tools_read() {
+    for folder in ["notebooks/store", "notebooks/labs"] {
+        let ran = crate::common::bare_pillars().arg("lint").arg(root().join(folder)).output();
+        let said = crate::common::shown(&ran.unwrap());
+        assert!(!said.contains("is collapsed") && !said.contains("pillars: "), "{said}");
+    }
+}
+
 /// Where an exercise starts from a whole number, a reader answers `850` as readily as `850.0`. A starter such as
 /// `let load = 300.0;` would accept only the second: it must be `let load = 300;`, followed by a conversion.
 #[test]

@@ -5,6 +5,7 @@ mod common;
 
 mod chapters;
 mod commands;
+mod copies;
 mod planted;
 mod runs;
 
