@@ -262,7 +262,7 @@ fn the_result_of_a_prediction_is_hidden() {
                 let html = &cell["outputs"][0]["data"]["text/html"];
                 assert_eq!(html[0], "<!-- click to show -->\n", "{name}, cell {id}");
                 hidden += 1;
-            } else if metadata["tags"] == serde_json::json!(["claims"]) {
+            } else if crate::has_tag(cell, &["claims"]) {
                 assert!(
                     text.starts_with("// Checks"),
                     "{name}: the first line of {id} shows a claim"
@@ -272,6 +272,16 @@ fn the_result_of_a_prediction_is_hidden() {
             }
         }
         assert!(hidden > 0 && !is_asked, "{name} has no prediction, or one without an answer");
+    }
+}
+
+/// `pillars lint` requires this of chapters and assignments. It also holds for the project, which lint does not check.
+#[test]
+fn a_collapsed_cell_has_the_tags_that_book_tools_read() {
+    for folder in ["notebooks/store", "notebooks/labs"] {
+        let ran = crate::common::bare_pillars().arg("lint").arg(root().join(folder)).output();
+        let said = crate::common::shown(&ran.unwrap());
+        assert!(!said.contains("is collapsed") && !said.contains("pillars: "), "{said}");
     }
 }
 
