@@ -1,0 +1,50 @@
+"""Builds the course as a static web site from the saved notebooks, without running them."""
+
+import argparse
+import os
+import sys
+import tempfile
+from pathlib import Path
+
+sys.path[0] = str(Path(__file__).resolve().parents[1])
+
+from book import ROOT, BookError, contents, output, tools
+
+
+def arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    add = parser.add_argument
+    add("notebooks", nargs="*", type=Path, help="notebooks or folders of them, in order (default: the whole course)")
+    add("--title", default="Pillars", help="the title of the book (default: Pillars)")
+    add("--output", type=Path, default=ROOT / "target/book", metavar="DIR", help="default: target/book")
+    add("--repository", metavar="URL", help="where source files are on the web, as in https://HOST/REPO/blob/main")
+    api = parser.add_mutually_exclusive_group().add_argument
+    api("--api", type=Path, metavar="DIR", help="take the API reference from this output of `cargo doc --no-deps`")
+    api("--no-api", action="store_true", help="leave out the API reference, which needs Rust")
+    return parser.parse_intermixed_args()
+
+
+def build(asked: argparse.Namespace) -> None:
+    book = contents.book(asked.title, asked.notebooks, asked.repository, has_api=not asked.no_api)
+    output.check(asked.output)
+    if book.has_api:
+        tools.check_api(asked.api)
+    if Path(sys.prefix).resolve() != tools.ENVIRONMENT.resolve():
+        python = tools.install()
+        os.execv(python, [python, __file__, *sys.argv[1:]])
+
+    from book import website  # needs the packages of the environment
+
+    api = (asked.api or tools.document_api()) if book.has_api else None
+    with tempfile.TemporaryDirectory(prefix="book-") as work:
+        output.replace(asked.output, website.make(book, api, Path(work).resolve()))
+    print(f"The book is ready: open {asked.output / 'index.html'}")
+
+
+if __name__ == "__main__":
+    try:
+        build(arguments())
+    except (BookError, OSError) as error:
+        sys.exit(f"book: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -1,0 +1,120 @@
+"""Which pages a book has. The README gives the order of the chapters, their pillars, and the order of the guides."""
+
+import json
+import re
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from book import ROOT, BookError
+
+SOLUTIONS = [ROOT / folder for folder in ("notebooks/exercises", "notebooks/store/solved", "tests")]
+PART = re.compile(r"\| \*\*(.+?)\*\* \|")
+CHAPTER = re.compile(r"\| \[(.+?)\]\((notebooks/[^)#]+\.ipynb)\)( ◇)? \| (.*?) ?\|")
+
+
+@dataclass(frozen=True)
+class Page:
+    source: Path
+    name: str  # its path in the site, without an ending
+    label: str = ""  # in the contents; without one, the page's first heading
+    topics: str = ""
+    is_elective: bool = False
+
+
+@dataclass
+class Part:
+    title: str
+    pages: list[Page] = field(default_factory=list)
+
+
+@dataclass
+class Book:
+    title: str
+    parts: list[Part]
+    guides: list[Page]
+    repository: str | None
+    has_api: bool
+
+    @property
+    def notebooks(self) -> list[Page]:
+        return [page for part in self.parts for page in part.pages]
+
+    @property
+    def pages(self) -> dict[str, Page]:
+        return {page.name: page for page in [*self.notebooks, *self.guides]}
+
+
+def book(title: str, chosen: list[Path], repository: str | None, has_api: bool) -> Book:
+    if not title.strip():
+        raise BookError("the title is empty: give --title some words")
+    if repository is not None and not re.match(r"https?://\S+\Z", repository):
+        raise BookError(f"{repository!r} is no web address: give --repository one that begins with https://")
+    readme = (ROOT / "README.md").read_text("utf-8")
+    parts = course(readme)
+    if chosen:
+        parts = [Part("Chapters", selection(chosen, [page for part in parts for page in part.pages]))]
+    made = Book(" ".join(title.split()), parts, guides(readme), repository, has_api)
+    for page in made.notebooks:
+        check_notebook(page.source)
+    return made
+
+
+def course(readme: str) -> list[Part]:
+    parts = [Part("Start here")]
+    for line in readme.splitlines():
+        if part := PART.match(line):
+            parts.append(Part(part[1]))
+        elif row := CHAPTER.match(line):
+            parts[-1].pages.append(Page(ROOT / row[2], row[2].removesuffix(".ipynb"), row[1], row[4], bool(row[3])))
+    listed = {page.source for part in parts for page in part.pages}
+    for folder in ("notebooks", "notebooks/store", "notebooks/labs"):
+        # A notebook that the README does not list follows the others.
+        if others := [file for file in sorted((ROOT / folder).glob("*.ipynb")) if file not in listed]:
+            taken = [page for part in parts for page in part.pages]
+            parts.append(Part(f"More in {folder}", selection(others, taken)))
+    return [part for part in parts if part.pages]
+
+
+def guides(readme: str) -> list[Page]:
+    """The guides in the order of the README's table of them, and then the README and the pages beside it."""
+    rows = "".join(line for line in readme.splitlines() if line.startswith("|")).split("you want to")[-1]
+    files = [*sorted(ROOT.glob("docs/*.md")), *sorted(ROOT.glob("*.md"))]
+    names = [file.relative_to(ROOT).as_posix() for file in files]
+    names.sort(key=lambda name: (name != "docs/install.md", f"({name}" not in rows, rows.find(f"({name}")))
+    return [Page(ROOT / name, name.removesuffix(".md"), "About Pillars" * (name == "README.md")) for name in names]
+
+
+def selection(chosen: list[Path], known: list[Page]) -> list[Page]:
+    pages: dict[Path, Page] = {}
+    by_source = {page.source: page for page in known}
+    for file in (file.resolve() for path in chosen for file in notebooks_in(path)):
+        taken = {page.name.lower() for page in [*known, *pages.values()]}
+        name = "notebooks/" + (re.sub(r"[^A-Za-z0-9]+", "-", file.stem).strip("-") or "notebook")
+        while name.lower() in taken:
+            name += "-2"
+        pages.setdefault(file, by_source.get(file, Page(file, name)))
+    return list(pages.values())
+
+
+def notebooks_in(path: Path) -> list[Path]:
+    if not path.exists():
+        raise BookError(f"{path} does not exist: name notebooks, or folders of them")
+    if not path.is_dir():
+        return [path]
+    if not (found := sorted(path.glob("[!.]*.ipynb"))):
+        raise BookError(f"{path} has no notebooks: name the folder that they are in")
+    return found
+
+
+def is_solution(path: Path) -> bool:
+    return any(map(path.is_relative_to, SOLUTIONS))
+
+
+def check_notebook(file: Path) -> None:
+    try:
+        notebook = json.loads(file.read_text("utf-8"))
+        sources = ["".join(cell["source"]) for cell in notebook["cells"]]
+    except (ValueError, KeyError, TypeError) as error:
+        raise BookError(f"{file} is not a Jupyter notebook: leave it out, or save it again in JupyterLab") from error
+    if is_solution(file) or any(re.search(r"^\W*BEGIN (SOLUTION|HIDDEN TESTS)", it, re.MULTILINE) for it in sources):
+        raise BookError(f"{file} has solutions, which a book does not publish: leave it out")

@@ -1,0 +1,71 @@
+"""A Sphinx extension that typesets formulas during the build, so that no page loads MathJax's megabyte of scripts.
+Mermaid needs a browser, and is loaded by the pages that have a diagram."""
+
+import html
+import json
+import shutil
+import subprocess
+from typing import Any
+
+from docutils import nodes
+from sphinx.util import logging
+
+from book import ROOT
+from book.tools import NODE_MODULES, PROGRAMS
+
+log = logging.getLogger(__name__)
+MERMAID = NODE_MODULES / "@mermaid-js/tiny"
+
+
+def setup(app: Any) -> dict[str, bool]:
+    app.add_html_math_renderer("typeset", (write, None), (write, None))
+    app.add_css_file("formulas.css")
+    app.connect("doctree-read", collect)
+    app.connect("env-updated", typeset)
+    app.connect("doctree-resolved", mark_diagrams)
+    app.connect("html-page-context", load_mermaid)
+    return {"parallel_read_safe": True}
+
+
+def formula(node: Any) -> tuple[str, bool]:
+    return node.astext(), isinstance(node, nodes.math_block)
+
+
+def collect(app: Any, document: Any) -> None:
+    found = document.findall(lambda node: isinstance(node, nodes.math | nodes.math_block))
+    app.env.metadata[app.env.docname]["formulas"] = [formula(node) for node in found]
+
+
+def typeset(app: Any, env: Any) -> None:
+    pages = {it: name for name in sorted(env.found_docs) for it in env.metadata[name]["formulas"]}
+    command = [PROGRAMS / "node", ROOT / "book/typeset.js", NODE_MODULES / "mathjax"]
+    ran = subprocess.run(command, input=json.dumps(list(pages)).encode(), stdout=subprocess.PIPE, check=True)
+    made = json.loads(ran.stdout)
+    env.formulas = dict(zip(pages, made["formulas"], strict=True))
+    for it, markup in env.formulas.items():
+        if "<mjx-merror" in markup:
+            log.warning(f"MathJax cannot typeset {it[0]}", location=pages[it])
+    static = app.outdir / "_static"
+    shutil.copytree(NODE_MODULES / "mathjax/es5/output/chtml/fonts/woff-v2", static / "fonts")
+    (static / "formulas.css").write_text(made["style"], "utf-8")
+
+
+def write(writer: Any, node: Any) -> None:
+    tex, is_block = formula(node)
+    # Outputs of cells become formulas only after all were collected.
+    markup = writer.builder.env.formulas.get((tex, is_block)) or html.escape(tex)
+    tag = "div" if is_block else "span"
+    writer.body.append(f"{writer.starttag(node, tag, '', CLASS='math')}{markup}</{tag}>")
+    raise nodes.SkipNode
+
+
+def mark_diagrams(app: Any, document: Any, name: str) -> None:
+    for block in list(document.findall(nodes.literal_block)):
+        if block.get("language") == "mermaid":
+            block.replace_self(nodes.raw("", f'<pre class="mermaid">{html.escape(block.astext())}</pre>', format="html"))
+
+
+def load_mermaid(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:
+    if '<pre class="mermaid">' in context.get("body", ""):
+        shutil.copy(MERMAID / "dist/mermaid.tiny.js", app.outdir / "_static")
+        app.add_js_file("mermaid.tiny.js")

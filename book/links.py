@@ -1,0 +1,102 @@
+"""A Sphinx extension that turns links between files, as Jupyter and GitHub follow them, into links between pages."""
+
+import os
+import shutil
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote, unquote, urlsplit
+
+from docutils import nodes
+from sphinx.util import logging
+from sphinx.util.osutil import relative_uri
+
+from book import ROOT
+from book.contents import Book, is_solution
+
+log = logging.getLogger(__name__)
+
+
+def setup(app: Any) -> dict[str, bool]:
+    app.connect("doctree-read", find_images, priority=100)  # before Sphinx collects them
+    app.connect("doctree-read", note_cells)
+    app.connect("doctree-resolved", resolve)
+    return {"parallel_read_safe": True}
+
+
+def folder_of(book: Book, name: str) -> Path:
+    """Where the relative links of a page start."""
+    return book.pages[name].source.parent if name in book.pages else ROOT
+
+
+def is_relative(address: str) -> bool:
+    return not (urlsplit(address).scheme or address.startswith("/"))
+
+
+def find_images(app: Any, document: Any) -> None:
+    name = app.env.docname
+    for image in document.findall(nodes.image):
+        if is_relative(image["uri"]):
+            file = folder_of(app.config.book, name) / unquote(image["uri"])
+            image["uri"] = os.path.relpath(file, (app.srcdir / name).parent)
+
+
+def note_cells(app: Any, document: Any) -> None:
+    written = (node.astext() for node in document.findall(nodes.raw))
+    anchors = {text.split('"')[1] for text in written if text.startswith('<div id="cell-id=')}
+    app.env.metadata[app.env.docname]["cells"] = anchors
+
+
+def resolve(app: Any, document: Any, name: str) -> None:
+    for link in list(document.findall(nodes.reference)):
+        if link.get("internal") or "refuri" not in link or not is_relative(link["refuri"]):
+            continue
+        if address := address_of(app, name, link["refuri"]):
+            link.attributes.update(refuri=address, internal=True)
+        else:
+            link.replace_self(nodes.inline("", "", *link.children, classes=["book-absent"]))
+
+
+def address_of(app: Any, name: str, written: str) -> str | None:
+    """Where a link on the page `name` leads in the book; nowhere if the book has left its target out."""
+    book: Book = app.config.book
+    parts = urlsplit(written)
+    target = (folder_of(book, name) / unquote(parts.path)).resolve()
+    page = next((page.name for page in book.pages.values() if page.source == target), None) if parts.path else name
+    if page:
+        anchor = anchor_of(app.env, page, unquote(parts.fragment))
+        if parts.fragment and not anchor:
+            log.warning(f"the link {written} leads to no heading or cell, so it opens the page", location=name)
+        return f"{relative_uri(f'{name}.html', f'{page}.html')}{'#' * bool(anchor)}{anchor}" or "#"
+    if not target.exists():
+        if target.suffix != ".ipynb":  # a copy of a chapter has links to chapters that were not copied
+            log.warning(f"the link {written} leads to no file, so it is shown as text", location=name)
+        return None
+    # Of a lecturer's files, only those beside or below the notebook are published.
+    base = ROOT if is_ours(book, name) else folder_of(book, name)
+    if not target.is_relative_to(base):
+        return None
+    path = target.relative_to(base).as_posix()
+    if book.repository and base == ROOT:
+        return f"{book.repository.rstrip('/')}/{quote(path)}"
+    if target.is_dir() or target.suffix == ".ipynb" or is_solution(target):
+        return None
+    # Browsers show a text file, but download a source file. GitHub Pages leaves out names that begin with a dot.
+    copy = (f"files/{path}.txt" if base == ROOT else f"files/{name}/{path}").replace("/.", "/_")
+    (app.outdir / copy).parent.mkdir(parents=True, exist_ok=True)
+    shutil.copyfile(target, app.outdir / copy)
+    return quote(relative_uri(f"{name}.html", copy))
+
+
+def is_ours(book: Book, name: str) -> bool:
+    """Whether a page comes with Pillars, unlike a lecturer's own notebook."""
+    page = book.pages.get(name)
+    return page is None or page in book.guides or bool(page.label)
+
+
+def anchor_of(env: Any, page: str, fragment: str) -> str:
+    if fragment in env.metadata[page].get("cells", ()):
+        return fragment
+    # GitHub's anchor of a heading is Jupyter's in lower case and without punctuation.
+    slug = "".join(letter for letter in fragment.lower() if letter.isalnum() or letter in "-_")
+    headings = env.metadata[page].get("myst_slugs", {})
+    return str(headings[slug][1]) if slug in headings else ""

@@ -1,0 +1,119 @@
+"""Writes what Sphinx reads: a copy of each page, and the first page with the table of contents."""
+
+import html
+import json
+import re
+import shutil
+import sys
+import textwrap
+from pathlib import Path
+from typing import Any
+
+import jinja2
+import nbformat
+from bs4 import BeautifulSoup
+
+from book import LECTURES, ROOT, BookError
+from book.contents import Book, Page
+
+sys.path.append(str(LECTURES))
+from steppers import with_whole_runs
+
+# The first page shows a function of one cell and the figure of another, which is not the result of a prediction.
+SHOWN = ROOT / "notebooks/07-consensus.ipynb"
+ALGORITHM, FUNCTION, RUN = "acceptor", "on_message", "step-forgetful"
+
+
+def write(book: Book, folder: Path) -> None:
+    titles = {}
+    for page in book.pages.values():
+        copy = folder / page.name
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        if page in book.guides:
+            shutil.copy(page.source, f"{copy}.md")
+        else:
+            notebook, titles[page.name] = prepared(page)
+            Path(f"{copy}.ipynb").write_text(json.dumps(notebook), "utf-8")
+    templates = jinja2.Environment(loader=jinja2.FileSystemLoader(ROOT / "book/templates"), trim_blocks=True)
+    templates.filters["literal"] = literal
+    values = {"book": book, "titles": titles, "shown": showcase(book), "commands": first_commands()}
+    for name in ["index", "terms", *["api"] * book.has_api]:
+        (folder / f"{name}.md").write_text(templates.get_template(f"{name}.md.j2").render(values), "utf-8")
+
+
+def first_commands() -> str:
+    """The README's first block of commands, which installs and starts Pillars."""
+    readme = (ROOT / "README.md").read_text("utf-8")
+    found = re.search(r"\n\n((?:    .+\n)+)|^```\w*\n([^`]+)```", readme, re.MULTILINE)
+    return textwrap.dedent(found[1] or found[2]).strip() if found else ""
+
+
+def literal(text: str) -> str:
+    """Markdown that shows exactly this text."""
+    return re.sub(r"([!-/:-@\[-`{-~])", r"\\\1", text)
+
+
+def read(file: Path) -> Any:
+    try:
+        notebook = nbformat.reads(file.read_text("utf-8"), 4, capture_validation_error=(errors := {}))
+    except (ValueError, AttributeError, KeyError, TypeError, nbformat.ValidationError) as error:
+        errors = {"ValidationError": error}
+    if errors:
+        reason = str(errors["ValidationError"]).partition("\n")[0][:100]
+        raise BookError(f"{file} is not a valid notebook ({reason}): save it again in JupyterLab")
+    return notebook
+
+
+def prepared(page: Page) -> tuple[Any, str]:
+    """The notebook with an anchor for each cell and with the tags that folds.py reads, and its title in Markdown."""
+    notebook = read(page.source)
+    first = next((cell.source for cell in notebook.cells if cell.cell_type == "markdown"), "")
+    heading = re.match(r"\s*# +(.+)", first)
+    title = heading[1] if heading else literal(page.source.stem)
+    cells = [] if heading else [nbformat.v4.new_markdown_cell(f"# {title}")]
+    for cell in notebook.cells:
+        if "id" in cell:
+            cells.append(nbformat.v4.new_markdown_cell(f'<div id="cell-id={html.escape(cell.id)}"></div>'))
+        if cell.cell_type == "code":
+            prepare_code(cell)
+        for name, data in cell.pop("attachments", {}).items():
+            for kind, content in data.items():
+                cell.source = cell.source.replace(f"attachment:{name}", f"data:{kind};base64,{content}")
+        cells.append(cell)
+    for number, cell in enumerate(cells):
+        cell.id = str(number)
+    language = notebook.metadata.get("language_info", {"name": "rust"})
+    notebook.update(cells=cells, metadata={"language_info": language}, nbformat_minor=5)
+    return notebook, title
+
+
+def prepare_code(cell: Any) -> None:
+    """Jupyter's flags and MyST's tags both become tags of the book, so that nothing is folded twice."""
+    tags, flags = set(cell.metadata.get("tags", [])), cell.metadata.get("jupyter", {})
+    if flags.get("outputs_hidden") or tags & {"hide-output", "hide-cell"}:
+        tags.add("result")
+    if flags.get("source_hidden") or "hide-input" in tags or ("look" in tags and cell.outputs):
+        tags.add("folded")
+    cell.metadata = {"tags": sorted(tags - {"hide-input", "hide-output", "hide-cell"})}
+    for data in (output.data for output in cell.outputs if "data" in output):
+        if "text/vnd.mermaid" in data:
+            data["text/markdown"] = f"```mermaid\n{data['text/vnd.mermaid']}\n```"
+        if "text/html" in data:
+            data["text/html"] = with_whole_runs(data["text/html"])
+        # Controls that need a kernel; the figure is there without them.
+        data.pop("application/vnd.jupyter.widget-view+json", None)
+
+
+def showcase(book: Book) -> dict[str, str] | None:
+    if not any(page.source == SHOWN for page in book.notebooks):
+        return None
+    cells = {cell.id: cell for cell in read(SHOWN).cells}
+    try:
+        function = re.findall(rf"^    fn {FUNCTION}\(.*?^    }}$", cells[ALGORITHM].source, re.MULTILINE | re.DOTALL)[0]
+        picture = BeautifulSoup(cells[RUN].outputs[0].data["text/html"], "html.parser").select("figure img")[0]
+    except LookupError as error:
+        cure = f"run and save it, or name other cells in {__file__}"
+        raise BookError(f"{SHOWN} lacks the cells {ALGORITHM} and {RUN} for the first page: {cure}") from error
+    chapter = SHOWN.relative_to(ROOT).as_posix()
+    links = {"algorithm": f"{chapter}#cell-id={ALGORITHM}", "run": f"{chapter}#cell-id={RUN}"}
+    return {"code": textwrap.dedent(function), "picture": str(picture), **links}

@@ -1,0 +1,81 @@
+"""Configures and runs Sphinx."""
+
+import html
+import io
+import re
+import shutil
+import sys
+from pathlib import Path
+from typing import Any
+
+from sphinx.application import Sphinx
+from sphinx.util.console import nocolor
+from sphinx.util.docutils import docutils_namespace, patch_docutils
+
+from book import LECTURES, ROOT, sources
+from book.contents import Book
+
+SETTINGS = {
+    "extensions": ["furo", "myst_nb", "book.website", "book.folds", "book.links", "book.formulas", "book.terms"],
+    "nb_execution_mode": "off",
+    "nb_merge_streams": True,
+    "nb_render_markdown_format": "myst",
+    "myst_enable_extensions": ["amsmath", "dollarmath", "html_image", "strikethrough"],
+    "myst_dmath_double_inline": True,
+    "myst_heading_anchors": 6,
+    "myst_all_links_external": True,  # links.py resolves them
+    "smartquotes": False,  # they would turn --flag into a dash
+    "highlight_language": "text",
+    "suppress_warnings": ["myst.header", "myst.strikethrough", "misc.highlighting_failure", "config.cache"],
+    "templates_path": [str(ROOT / "book/templates")],
+    "pygments_style": "a11y-light",
+    "pygments_dark_style": "github-dark",
+    "html_theme": "furo",
+    "html_math_renderer": "typeset",
+    "html_static_path": [str(ROOT / "book/static"), str(LECTURES / "page/unfold.js")],
+    "html_favicon": str(ROOT / "book/static/icon.svg"),
+    "html_css_files": ["book.css"],
+    "html_js_files": [("unfold.js", {"defer": "defer"}), ("book.js", {"defer": "defer"})],
+    "html_copy_source": False,
+    "html_show_copyright": False,
+    "html_use_index": False,
+    "html_theme_options": {
+        "top_of_page_buttons": [],
+        "light_css_variables": {f"color-brand-{it}": "#00629b" for it in ("primary", "content", "visited")},
+        "dark_css_variables": {f"color-brand-{it}": "#6cbdf0" for it in ("primary", "content", "visited")},
+    },
+}
+
+
+def make(book: Book, api: Path | None, work: Path) -> Path:
+    """Builds the site below `work`, and returns its folder."""
+    written, site, warnings = work / "sources", work / "site", io.StringIO()
+    sources.write(book, written)
+    settings = {**SETTINGS, "book": book, "project": book.title, "html_title": html.escape(book.title)}
+    nocolor()
+    with patch_docutils(), docutils_namespace():
+        Sphinx(written, None, site, work / "doctrees", "html", settings, None, warnings, parallel=2).build()
+    for line in warnings.getvalue().splitlines():
+        print(re.sub(rf"{re.escape(str(written))}/(\S+?)\.\w+:[\d:]*", lambda it: origin(book, it[1]), line), file=sys.stderr)
+    if api:
+        shutil.copytree(api, site / "api", ignore=shutil.ignore_patterns(".lock"))
+    (site / ".nojekyll").touch()  # or GitHub Pages would leave out _static when it publishes a branch
+    return site
+
+
+def origin(book: Book, name: str) -> str:
+    return f"{book.pages[name].source if name in book.pages else name}:"
+
+
+def setup(app: Any) -> dict[str, bool]:
+    app.add_config_value("book", None, "", Book)
+    app.connect("html-page-context", describe_page)
+    return {"parallel_read_safe": True}
+
+
+def describe_page(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:
+    """Tells templates/page.html where in the book a notebook stands."""
+    for part in app.config.book.parts:
+        for page in part.pages:
+            if page.name == name:
+                context.update(part=part, notebook=page)
