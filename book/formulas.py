@@ -62,7 +62,9 @@ def write(writer: Any, node: Any) -> None:
 def mark_diagrams(app: Any, document: Any, name: str) -> None:
     for block in list(document.findall(nodes.literal_block)):
         if block.get("language") == "mermaid":
-            block.replace_self(nodes.raw("", f'<pre class="mermaid">{html.escape(block.astext())}</pre>', format="html"))
+            block.replace_self(
+                nodes.raw("", f'<pre class="mermaid">{html.escape(block.astext())}</pre>', format="html")
+            )
 
 
 def load_mermaid(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:

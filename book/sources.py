@@ -19,9 +19,9 @@ from book.contents import Book, Page
 sys.path.append(str(LECTURES))
 from steppers import with_whole_runs
 
-# The first page shows a function of one cell and the figure of another, which is not the result of a prediction.
+# The first page shows the `match` of one cell and the figure of another, which is not the result of a prediction.
 SHOWN = ROOT / "notebooks/07-consensus.ipynb"
-ALGORITHM, FUNCTION, RUN = "acceptor", "on_message", "step-forgetful"
+ALGORITHM, RUN = "acceptor", "step-forgetful"
 
 
 def write(book: Book, folder: Path) -> None:
@@ -70,10 +70,10 @@ def prepared(page: Page) -> tuple[Any, str]:
     first = next((cell.source for cell in notebook.cells if cell.cell_type == "markdown"), "")
     heading = re.match(r"\s*# +(.+)", first)
     title = heading[1] if heading else literal(page.source.stem)
-    cells = [] if heading else [nbformat.v4.new_markdown_cell(f"# {title}")]
+    cells = [] if heading else [text_cell(f"# {title}")]
     for cell in notebook.cells:
         if "id" in cell:
-            cells.append(nbformat.v4.new_markdown_cell(f'<div id="cell-id={html.escape(cell.id)}"></div>'))
+            cells.append(text_cell(f'<div id="cell-id={html.escape(cell.id)}"></div>'))
         if cell.cell_type == "code":
             prepare_code(cell)
         for name, data in cell.pop("attachments", {}).items():
@@ -87,6 +87,10 @@ def prepared(page: Page) -> tuple[Any, str]:
     return notebook, title
 
 
+def text_cell(source: str) -> Any:
+    return nbformat.NotebookNode(cell_type="markdown", metadata={}, source=source)
+
+
 def prepare_code(cell: Any) -> None:
     """Jupyter's flags and MyST's tags both become tags of the book, so that nothing is folded twice."""
     tags, flags = set(cell.metadata.get("tags", [])), cell.metadata.get("jupyter", {})
@@ -98,7 +102,7 @@ def prepare_code(cell: Any) -> None:
     for data in (output.data for output in cell.outputs if "data" in output):
         if "text/vnd.mermaid" in data:
             data["text/markdown"] = f"```mermaid\n{data['text/vnd.mermaid']}\n```"
-        if "text/html" in data:
+        if "<script" in data.get("text/html", ""):
             data["text/html"] = with_whole_runs(data["text/html"])
         # Controls that need a kernel; the figure is there without them.
         data.pop("application/vnd.jupyter.widget-view+json", None)
@@ -109,11 +113,11 @@ def showcase(book: Book) -> dict[str, str] | None:
         return None
     cells = {cell.id: cell for cell in read(SHOWN).cells}
     try:
-        function = re.findall(rf"^    fn {FUNCTION}\(.*?^    }}$", cells[ALGORITHM].source, re.MULTILINE | re.DOTALL)[0]
+        code = re.findall(r"^(( +)match .*?^\2}$)", cells[ALGORITHM].source, re.MULTILINE | re.DOTALL)[0][0]
         picture = BeautifulSoup(cells[RUN].outputs[0].data["text/html"], "html.parser").select("figure img")[0]
     except LookupError as error:
         cure = f"run and save it, or name other cells in {__file__}"
         raise BookError(f"{SHOWN} lacks the cells {ALGORITHM} and {RUN} for the first page: {cure}") from error
     chapter = SHOWN.relative_to(ROOT).as_posix()
     links = {"algorithm": f"{chapter}#cell-id={ALGORITHM}", "run": f"{chapter}#cell-id={RUN}"}
-    return {"code": textwrap.dedent(function), "picture": str(picture), **links}
+    return {"code": re.sub(" *//.*", "", textwrap.dedent(code)), "picture": str(picture), **links}

@@ -10,11 +10,11 @@ from typing import Any
 from docutils import nodes
 
 WITHOUT_DEFINITIONS = {"Sources", "Exercises", "Summary", "Common misconceptions"}
-# Italics also stress a word, begin a proof and name a button. What begins with one of these words is no term.
-STRESS = re.compile(
-    r"(a|all|an|and|another|any|before|between|both|build|different|each|even|every|how|might|not|one|proof|run all|"
-    r"should|some|the (same|result|answer|addition)|same|two$|which|with|would|asked|falls|remember|sees|due|spare)"
-    r"(?![\w/-])|.* from ",
+# Italics also stress a word, begin a proof, and name a button or a book.
+NO_TERM = re.compile(
+    r"(a|all|and|another|any|before|between|both|different|each|even|every|how|might|not|should|some|which|with|would)"
+    r"( .*)?|one|two|same|proof|result|answer|.* from .*|.* (your|all) .*|.* workbook|the addition wins"
+    r"|asked|falls|remember|sees|due|spare|buy|change|full|general|immediate|loop|maximum|news|popular|time|value",
     re.IGNORECASE,
 )
 
@@ -28,27 +28,31 @@ def setup(app: Any) -> dict[str, bool]:
 def collect(app: Any, document: Any) -> None:
     if not app.env.docname.startswith("notebooks/"):
         return
-    italics, headings, prose = [], [], []
+    italics: list[tuple[str, str, str]] = []  # a term, its anchor, and the heading above it
+    headings, prose = [], []
     for section in document.findall(nodes.section):
         heading = section[0].astext()
         if heading in WITHOUT_DEFINITIONS:
             continue
-        if isinstance(section.parent, nodes.section):
-            headings.append((bare(heading), section["ids"][0], heading))
+        headings += [(bare(part), section["ids"][0], heading) for part in re.split(r" · |[:,] | and ", heading)]
         for block in section.children:
             if isinstance(block, nodes.section | nodes.title | nodes.container | nodes.raw):
                 continue
-            prose.append(block.astext())
+            prose += [text for text in block.findall(nodes.Text) if not isinstance(text.parent, nodes.literal)]
             for stressed in block.findall(nodes.emphasis):
-                text = stressed.astext()
-                if len(text) > 1 and not STRESS.match(text) and stressed.next_node(nodes.math) is None:
+                term = bare(stressed.astext())
+                if len(term) > 1 and not NO_TERM.fullmatch(term) and stressed.next_node(nodes.math) is None:
                     stressed["ids"].append(f"term-{len(italics)}")
-                    italics.append((bare(text), stressed["ids"][-1], heading))
-    app.env.metadata[app.env.docname].update(italics=italics, headings=headings, prose=" ".join(prose))
+                    italics.append((term, stressed["ids"][-1], heading))
+    app.env.metadata[app.env.docname].update(italics=italics, headings=headings, prose="".join(prose))
 
 
 def bare(term: str) -> str:
     return re.sub(r"^the |[.,:]$", "", term, flags=re.IGNORECASE)
+
+
+def key(term: str) -> str:
+    return term.lower().replace("-", " ")
 
 
 def index(app: Any) -> dict[str, list[str]]:
@@ -56,26 +60,31 @@ def index(app: Any) -> dict[str, list[str]]:
     pages = [(page, app.env.metadata[page.name]) for page in app.config.book.notebooks]
     prose = " ".join(found["prose"] for _, found in pages)
     words = set(re.findall(r"\w+", prose))
-    names = set(re.findall(r"(?<=[a-z,] )[A-Z]\w+", prose))  # capitalised inside a sentence
-    defined = {term.lower() for _, found in pages for term, _, _ in found["italics"]}
+    defined = {key(term) for _, found in pages for term, _, _ in found["italics"]}
 
-    def names_something(heading: str) -> bool:
-        parts = re.findall(r"[\w'’]+", heading)
-        has_name = any(part in names and part.lower() not in words for part in re.findall(r"\w+", heading))
-        return heading.lower() in defined or (has_name and len(parts) <= 3 and not {"and", "in"} & set(parts))
+    def is_name(word: str) -> bool:
+        """Whether a word keeps its capitals inside a sentence."""
+        stem = re.split(r"\W", word)[0]
+        is_never_lower = stem.istitle() and stem.lower() not in words
+        return word[1:] != word[1:].lower() or is_never_lower or word.endswith("’s")
+
+    def is_term(heading: str) -> bool:
+        parts = heading.split()
+        is_short = 0 < len(parts) <= 3 and not {"in", "of", "is", "versus"} & set(parts) and heading[-1] != "?"
+        is_named = any(is_name(part) and re.search(f"[a-z,] {re.escape(part)}", prose) for part in parts)
+        return key(heading) in defined or (is_short and is_named)
 
     spellings: dict[str, str] = {}
     links: dict[str, dict[str, str]] = defaultdict(dict)
     for page, found in pages:
-        for term, anchor, heading in [*found["italics"], *(it for it in found["headings"] if names_something(it[0]))]:
-            word = re.split(r"\W", term)[0]
-            if word.istitle() and len(word) > 1 and (word not in names or word.lower() in words):
-                term = term[0].lower() + term[1:]
-            if term.endswith("s") and term[:-1].lower() in defined:
+        for term, anchor, heading in [*found["italics"], *(it for it in found["headings"] if is_term(it[0]))]:
+            if not is_name(term.split()[0]) and term[1:] == term[1:].lower():
+                term = term.lower()
+            if term.endswith("s") and key(term[:-1]) in defined:
                 term = term[:-1]
             label = html.escape(page.label or app.env.titles[page.name].astext())
             link = f'<a href="{page.name}.html#{anchor}" title="{html.escape(heading)}">{label}</a>'
-            links[spellings.setdefault(term.lower(), term)].setdefault(page.name, link)
+            links[spellings.setdefault(key(term), term)].setdefault(page.name, link)
     return {term: list(links[term].values()) for term in sorted(links, key=order)}
 
 

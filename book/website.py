@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
+from docutils import nodes
 from sphinx.application import Sphinx
 from sphinx.util.console import nocolor
 from sphinx.util.docutils import docutils_namespace, patch_docutils
@@ -16,7 +17,7 @@ from book import LECTURES, ROOT, sources
 from book.contents import Book
 
 SETTINGS = {
-    "extensions": ["furo", "myst_nb", "book.website", "book.folds", "book.links", "book.formulas", "book.terms"],
+    "extensions": ["myst_nb", "book.website", "book.folds", "book.links", "book.formulas", "book.terms"],
     "nb_execution_mode": "off",
     "nb_merge_streams": True,
     "nb_render_markdown_format": "myst",
@@ -24,12 +25,10 @@ SETTINGS = {
     "myst_dmath_double_inline": True,
     "myst_heading_anchors": 6,
     "myst_all_links_external": True,  # links.py resolves them
-    "smartquotes": False,  # they would turn --flag into a dash
+    "smartquotes_action": "q",  # only quotes: --flag must keep its hyphens
     "highlight_language": "text",
     "suppress_warnings": ["myst.header", "myst.strikethrough", "misc.highlighting_failure", "config.cache"],
     "templates_path": [str(ROOT / "book/templates")],
-    "pygments_style": "a11y-light",
-    "pygments_dark_style": "github-dark",
     "html_theme": "furo",
     "html_math_renderer": "typeset",
     "html_static_path": [str(ROOT / "book/static"), str(LECTURES / "page/unfold.js")],
@@ -56,7 +55,10 @@ def make(book: Book, api: Path | None, work: Path) -> Path:
     with patch_docutils(), docutils_namespace():
         Sphinx(written, None, site, work / "doctrees", "html", settings, None, warnings, parallel=2).build()
     for line in warnings.getvalue().splitlines():
-        print(re.sub(rf"{re.escape(str(written))}/(\S+?)\.\w+:[\d:]*", lambda it: origin(book, it[1]), line), file=sys.stderr)
+        print(
+            re.sub(rf"{re.escape(str(written))}/(\S+?)\.\w+:[\d:]*", lambda it: origin(book, it[1]), line),
+            file=sys.stderr,
+        )
     if api:
         shutil.copytree(api, site / "api", ignore=shutil.ignore_patterns(".lock"))
     (site / ".nojekyll").touch()  # or GitHub Pages would leave out _static when it publishes a branch
@@ -69,8 +71,15 @@ def origin(book: Book, name: str) -> str:
 
 def setup(app: Any) -> dict[str, bool]:
     app.add_config_value("book", None, "", Book)
+    app.connect("doctree-read", keep_percentages_whole)
     app.connect("html-page-context", describe_page)
     return {"parallel_read_safe": True}
+
+
+def keep_percentages_whole(app: Any, document: Any) -> None:
+    for text in list(document.findall(nodes.Text)):
+        if " %" in text and isinstance(text.parent, nodes.paragraph):
+            text.parent.replace(text, nodes.Text(text.replace(" %", "\N{NO-BREAK SPACE}%")))
 
 
 def describe_page(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:

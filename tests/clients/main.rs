@@ -117,6 +117,12 @@ fn slides_are_legible_and_pages_fit_paper_and_phones() {
 }
 
 #[test]
+#[ignore = "builds the book and reads it in a browser"]
+fn the_book_works_offline_and_gives_nothing_away() {
+    println!("{}", passes("test_book.py"));
+}
+
+#[test]
 #[ignore = "grades a course for three minutes"]
 fn nbgrader_hands_out_grades_and_returns_the_exercises() {
     passes("test_nbgrader.py");
