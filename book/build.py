@@ -30,7 +30,7 @@ def build(asked: argparse.Namespace) -> None:
     if book.has_api:
         tools.check_api(asked.api)
     if Path(sys.prefix).resolve() != tools.ENVIRONMENT.resolve():
-        python = tools.install()
+        python = str(tools.install())
         os.execv(python, [python, __file__, *sys.argv[1:]])
 
     from book import website  # needs the packages of the environment

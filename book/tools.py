@@ -17,7 +17,7 @@ CRATES = {"pillars-course": "pillars", "pillars-models": "pillars_models"}  # pa
 
 def install() -> Path:
     """Makes the environment, unless it has these versions already, and returns its Python."""
-    if sys.version_info < (3, 11):  # noqa: UP036
+    if sys.version_info < (3, 11):
         raise BookError("Sphinx needs Python 3.11 or newer: run this command with a newer Python")
     requirements, lock = ROOT / "book/requirements.txt", LECTURES / "package-lock.json"
     wanted = f"{ENVIRONMENT}\n{sys.version}\n{requirements.read_text()}{lock.read_text()}"

@@ -71,6 +71,8 @@ def origin(book: Book, name: str) -> str:
 
 def setup(app: Any) -> dict[str, bool]:
     app.add_config_value("book", None, "", Book)
+    # The theme declares this setting too late for SETTINGS.
+    app.connect("builder-inited", lambda app: setattr(app.config, "pygments_dark_style", "github-dark"), priority=100)
     app.connect("doctree-read", keep_percentages_whole)
     app.connect("html-page-context", describe_page)
     return {"parallel_read_safe": True}

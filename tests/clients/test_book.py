@@ -3,6 +3,7 @@
 import functools
 import html
 import http.server
+import itertools
 import os
 import re
 import subprocess
@@ -42,7 +43,7 @@ def page_of(notebook):
 def spoilers(notebook):
     """The cells from each prediction's first code to the cell after its answer."""
     cells, found, is_asked = nbformat.read(notebook, 4).cells, [], False
-    for cell, following in zip(cells, cells[1:]):
+    for cell, following in itertools.pairwise(cells):
         if is_asked and cell.cell_type == "code":
             found.append(cell.id)
         elif is_asked and "<b>The answer</b>" in cell.source:
