@@ -3,8 +3,12 @@
 use crate::sources::{code, root, sources, uses};
 use std::collections::BTreeSet;
 
-const UNIX: &[&str] =
-    &["src/shared/unix/lib.rs", "src/shared/unix/copies.rs", "src/shared/unix/libraries.rs"];
+const UNIX: &[&str] = &[
+    "src/shared/unix/lib.rs",
+    "src/shared/unix/copies.rs",
+    "src/shared/unix/libraries.rs",
+    "src/shared/unix/processes.rs",
+];
 
 #[test]
 fn each_dependency_is_used_only_where_it_belongs() {

@@ -79,6 +79,7 @@ fn lead(mut command: Command, events: &Sender<Event>) -> Result<Ran, String> {
     pillars_unix::lead_group(&mut command);
     let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut child = child.map_err(|error| no_cargo(&error))?;
+    let _lifeline = pillars_unix::Lifeline::to(child.id());
     let _ = events.send(Event::Begun(child.id()));
     let mut out = child.stdout.take();
     let made = std::thread::spawn(move || {

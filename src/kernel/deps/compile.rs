@@ -217,7 +217,7 @@ fn project(root: &Path, id: &str, lines: &str, versions: &Path) -> std::io::Resu
     let name = crate_name(id);
     let manifest = format!(
         "[package]\nname = \"{name}\"\nversion = \"0.0.0\"\nedition = \"2024\"\n\n[lib]\npath = \"lib.rs\"\n\n\
-         [dependencies]\n{lines}\n[profile.release]\nopt-level = 2\ndebug = false\n\n[workspace]\n"
+         [dependencies]\n{lines}\n[profile.release]\nopt-level = 2\ndebug = false\nstrip = \"none\"\n\n[workspace]\n"
     );
     write_if_changed(&folder.join(MANIFEST), manifest.as_bytes())?;
     if !folder.join("lib.rs").exists() {

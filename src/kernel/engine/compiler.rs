@@ -206,8 +206,7 @@ impl Compiler {
             .reverse();
         let native = pillars_deps::link::arguments(&libraries(&source.text))
             .map_err(|reason| Failure::Broken(CellError::new("CompileError", reason)))?;
-        self.linker.link(&object, &library, &needed, &native).map_err(broken)?;
-        let mut files = vec![library];
+        let mut files = self.linker.link(&object, &library, &needed, &native).map_err(broken)?;
         if source.is_definitions {
             files.push(file(format!("lib{}.rmeta", source.name)));
         }

@@ -51,13 +51,11 @@ impl Goal {
             arguments: &["rustc", "--lib", "--crate-type", "dylib", "--no-default-features"],
             // The symbol table is never read and would be a third of the file. The crate has optimisation level 0, so that
             // cells share its instances of generics, but LLVM still optimises it.
-            flags: dynamic_flags()
+            flags: ["-Cstrip=symbols", "-Cpasses=default<O2>", "-Ccodegen-units=1"]
+                .map(str::to_owned)
                 .into_iter()
+                .chain(dynamic_flags())
                 .chain(library_flags)
-                .chain(
-                    ["-Cstrip=symbols", "-Cpasses=default<O2>", "-Ccodegen-units=1"]
-                        .map(str::to_owned),
-                )
                 .collect(),
             wrapper: Some(include_str!("light.sh")),
             weights: &[
@@ -98,6 +96,8 @@ fn dynamic_flags() -> Vec<String> {
     if cfg!(target_os = "macos") {
         // Without this flag, the library's install name is its build path, and the loader looks for it there.
         flags.push("-Crpath".to_owned());
+        // Stripping can misalign a dynamic library, which macOS then refuses. Of several such flags, the last one counts.
+        flags.push("-Cstrip=none".to_owned());
     }
     flags
 }

@@ -34,9 +34,13 @@ fn lines_in(file: &Path, calls: &[(String, usize)]) -> Option<Vec<(String, usize
     Some(lines)
 }
 
-/// The file with a library's line tables: the only file in its dSYM bundle on macOS, and otherwise the library itself.
+/// Where a library's line tables are if the library does not contain them, as on macOS.
+pub fn separate_tables(library: &Path) -> PathBuf {
+    library.with_extension("dwarf")
+}
+
+/// The file with a library's line tables.
 fn debug_file(library: &str) -> PathBuf {
-    let bundle = std::fs::read_dir(format!("{library}.dSYM/Contents/Resources/DWARF"));
-    let inside = bundle.into_iter().flatten().flatten().next();
-    inside.map_or_else(|| library.into(), |file| file.path())
+    let separate = separate_tables(Path::new(library));
+    if separate.is_file() { separate } else { library.into() }
 }

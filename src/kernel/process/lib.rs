@@ -3,12 +3,14 @@
 
 pub mod backtrace;
 pub mod bars;
+mod guard;
 pub mod listener;
 pub mod output;
 pub mod reader;
 pub mod statics;
 mod wrapper;
 
+use crate::guard::{Exhausted, Guard};
 use crate::listener::{Answers, Listener};
 use crate::reader::{Reader, Sent};
 use crossbeam_channel::{Receiver, Sender, bounded, never, select, tick, unbounded};
@@ -52,12 +54,16 @@ pub struct Child {
     err: Receiver<Vec<u8>>,
     ended: Receiver<Option<ExitStatus>>,
     surroundings: Surroundings,
+    guard: Option<Guard>,
+    _lifeline: pillars_unix::Lifeline,
 }
 
 /// How the process died.
 #[derive(Default)]
 pub struct Death {
     status: Option<ExitStatus>,
+    /// Set if the process was killed for its memory.
+    exhausted: Option<Exhausted>,
     /// The last part of the process's standard error.
     stderr_tail: String,
     /// The backtrace of the crash, as libraries and offsets.
@@ -110,7 +116,16 @@ impl Child {
         let out = forward(process.stdout.take());
         let err = forward(process.stderr.take());
         let (pid, ended) = (process.id(), wait(process));
-        let child = Self { pid, requests, out, err, ended, surroundings: Surroundings::default() };
+        let child = Self {
+            pid,
+            requests,
+            out,
+            err,
+            ended,
+            surroundings: Surroundings::default(),
+            guard: memory.and_then(|limit| Guard::of(pid, limit)),
+            _lifeline: pillars_unix::Lifeline::to(pid),
+        };
         let (mut reader, mut said) = (Reader::default(), Vec::new());
         loop {
             select! {
@@ -218,6 +233,7 @@ impl Child {
             (None, Some(end)) => Ran::Ended(end),
             (died, _) => Ran::Died(Death {
                 status: died.flatten(),
+                exhausted: self.guard.as_ref().and_then(Guard::exhausted),
                 stderr_tail,
                 calls,
                 called_by_library,
@@ -247,6 +263,12 @@ impl Drop for Child {
 impl Death {
     /// The signal or the exit status, in words.
     pub fn how(&self) -> String {
+        if let Some(exhausted) = self.exhausted {
+            return match exhausted {
+                Exhausted::Own => "out of memory; PILLARS_MEMORY_MB sets the limit",
+                Exhausted::Shared => "out of memory, which all your notebooks share; use less, or shut down other kernels",
+            }.to_owned();
+        }
         let Some(status) = self.status else { return "its exit status is unknown".to_owned() };
         if self.stderr_tail.contains("has overflowed its stack") {
             return "SIGABRT: stack overflow; look for a recursion that never ends".to_owned();

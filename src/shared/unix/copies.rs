@@ -51,3 +51,48 @@ pub fn wait_for(process: u32) {
         unsafe { libc::waitpid(process, null_mut(), 0) };
     }
 }
+
+/// Runs the rest of a forked child's life. On macOS, the thread that was copied cannot wait on a channel: it would use a
+/// semaphore of the parent's, which a fork does not copy. So there `program` gets a new thread.
+///
+/// # Safety
+/// `program` must not hold a lock's guard, or anything else that only this thread may use.
+pub unsafe fn go_on_after_fork(program: impl FnOnce()) {
+    // SAFETY: as the caller promises.
+    if cfg!(target_os = "macos") { unsafe { on_new_thread(program) } } else { program() }
+}
+
+/// # Safety
+/// As for [`go_on_after_fork`].
+unsafe fn on_new_thread(program: impl FnOnce()) {
+    struct Lent<F>(F);
+    // SAFETY: the lending thread only waits, so values such as an `Rc` are never used by two threads at once.
+    unsafe impl<F> Send for Lent<F> {}
+    let lent = Lent(program);
+    let run = move || {
+        let whole = lent;
+        whole.0();
+    };
+    std::thread::scope(|scope| {
+        let thread = std::thread::Builder::new().stack_size(64 << 20).spawn_scoped(scope, run);
+        // Unlike the end of the scope, `join` waits without a semaphore.
+        if let Err(panic) = thread.expect("a thread can be started").join() {
+            std::panic::resume_unwind(panic);
+        }
+    });
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+    use std::thread::current;
+
+    #[test]
+    fn a_program_runs_to_its_end_on_a_new_thread() {
+        let ran_on = Rc::new(std::cell::Cell::new(current().id()));
+        let shared = ran_on.clone();
+        // SAFETY: the closure holds only an `Rc`.
+        unsafe { super::on_new_thread(move || shared.set(current().id())) };
+        assert_ne!(ran_on.get(), current().id());
+    }
+}

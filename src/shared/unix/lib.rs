@@ -15,7 +15,8 @@
 //!
 //! | topic | items |
 //! |---|---|
-//! | process groups | [`lead_group`], [`has_group`], [`end_group`] |
+//! | process groups | [`lead_group`], [`has_group`], [`end_group`], [`Lifeline`] |
+//! | other processes | [`processes()`], [`children`], [`memory_of`] |
 //! | child processes | [`hand_over`], [`handed_over`], [`give_stack`], [`how_it_ended`], [`fork`], [`close_all_but`], [`wait_for`] |
 //! | signals | [`send`], [`on`], [`listen_for`] |
 //! | crashes | [`on_crash`], [`on_exit`], [`is_first_thread`], [`calls`], [`library_of`] |
@@ -35,9 +36,11 @@ use std::ptr::null_mut;
 
 mod copies;
 mod libraries;
+mod processes;
 
-pub use copies::{close_all_but, discard_output, fork, wait_for};
+pub use copies::{close_all_but, discard_output, fork, go_on_after_fork, wait_for};
 pub use libraries::{Loaded, load, unbuffer_c_output};
+pub use processes::{Lifeline, Process, children, end_this_with_parent, memory_of, processes};
 #[cfg(feature = "tokio")]
 pub use tokio::{
     net::{UnixListener, UnixStream},
@@ -114,6 +117,8 @@ pub enum Signal {
     Kill,
     /// `SIGURG`: report progress. A process without a handler ignores this signal.
     Sign,
+    /// `SIGTERM`: shut down.
+    Terminate,
 }
 
 impl Signal {
@@ -122,6 +127,7 @@ impl Signal {
             Signal::Interrupt => libc::SIGINT,
             Signal::Kill => libc::SIGKILL,
             Signal::Sign => libc::SIGURG,
+            Signal::Terminate => libc::SIGTERM,
         }
     }
 }
@@ -160,33 +166,6 @@ pub fn parent() -> u32 {
     std::os::unix::process::parent_id()
 }
 
-/// The processes that a process has started.
-#[cfg(target_os = "linux")]
-pub fn children(parent: u32) -> Vec<u32> {
-    let processes = std::fs::read_dir("/proc").into_iter().flatten().flatten();
-    let numbers = processes.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
-    // The parent is the second field after the name, which stands in parentheses
-    // and may hold any character.
-    let parent_of = |process: u32| -> Option<u32> {
-        let stat = std::fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
-        stat.rsplit_once(')')?.1.split_whitespace().nth(1)?.parse().ok()
-    };
-    numbers.filter(|process| parent_of(*process) == Some(parent)).collect()
-}
-
-/// The processes that a process has started.
-#[cfg(not(target_os = "linux"))]
-pub fn children(parent: u32) -> Vec<u32> {
-    let listed = Command::new("ps").args(["-A", "-o", "pid=,ppid="]).output();
-    let Ok(listed) = listed else { return vec![] };
-    let listed = String::from_utf8_lossy(&listed.stdout).into_owned();
-    let pairs = listed.lines().filter_map(|line| {
-        let mut fields = line.split_whitespace().map(str::parse::<u32>);
-        Some((fields.next()?.ok()?, fields.next()?.ok()?))
-    });
-    pairs.filter(|(_, of)| *of == parent).map(|(process, _)| process).collect()
-}
-
 /// Gives this process the lowest scheduling priority.
 pub fn be_nice() {
     // SAFETY: `nice` accesses no memory. If it fails, the priority stays as it is.
@@ -205,6 +184,7 @@ pub fn pipe() -> io::Result<(OwnedFd, File)> {
 }
 
 /// Makes the child lead its own process group. On Linux, the child is also killed when the spawning thread ends.
+/// Elsewhere, that takes a [`Lifeline`].
 pub fn lead_group(command: &mut Command) {
     command.process_group(0);
     // SAFETY: the closure calls only `prctl`, which neither allocates nor locks, as required between fork and exec.
@@ -226,7 +206,7 @@ pub fn hand_over(command: &mut Command, pipe: &OwnedFd, name: &str, memory: Opti
             checked(libc::setrlimit(libc::RLIMIT_CORE, &none))?;
             if let Some(bytes) = memory {
                 let limit = libc::rlimit { rlim_cur: bytes, rlim_max: bytes };
-                // If the system does not support this limit, the child runs without one.
+                // macOS rejects this limit. There the caller has to watch `memory_of` the child.
                 let _ = libc::setrlimit(libc::RLIMIT_DATA, &limit);
             }
             Ok(())
@@ -269,14 +249,6 @@ fn end_with_parent() -> io::Result<()> {
     #[cfg(target_os = "linux")]
     // SAFETY: this `prctl` option takes only integers and accesses no memory.
     checked(unsafe { libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL) })?;
-    Ok(())
-}
-
-/// On Linux, makes this process receive `SIGTERM` when the thread that started it ends. Does nothing elsewhere.
-pub fn end_this_with_parent() -> io::Result<()> {
-    #[cfg(target_os = "linux")]
-    // SAFETY: this `prctl` option takes only integers and accesses no memory.
-    checked(unsafe { libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGTERM) })?;
     Ok(())
 }
 

@@ -51,7 +51,7 @@ impl Linker {
     }
 
     /// Links `object` into the shared library `library`, which can use the symbols of the libraries in `needed` and of the
-    /// program that loads it. `native` has the arguments for C libraries.
+    /// program that loads it. `native` has the arguments for C libraries. Returns the files that it has written.
     ///
     /// # Errors
     /// The linker cannot start or has failed; the message says why.
@@ -61,7 +61,7 @@ impl Linker {
         library: &Path,
         needed: &[&Path],
         native: &[OsString],
-    ) -> Result<(), String> {
+    ) -> Result<Vec<PathBuf>, String> {
         let native = native.iter().map(OsString::as_os_str);
         let needed: &[&OsStr] =
             &needed.iter().map(|it| it.as_os_str()).chain(native).collect::<Vec<_>>();
@@ -70,7 +70,9 @@ impl Linker {
         {
             failure = self.run(object, library, needed)?;
         }
-        let Some(stderr) = failure else { return Ok(()) };
+        let Some(stderr) = failure else {
+            return Ok([library.to_owned()].into_iter().chain(line_tables(library)).collect());
+        };
         // The linker's first line may only name the function, so a line about an undefined symbol is preferred.
         let lines = || stderr.lines().filter(|line| !line.trim().is_empty());
         let reason = lines().find(|line| line.contains("undefined")).or_else(|| lines().next());
@@ -87,11 +89,12 @@ impl Linker {
     ) -> Result<Option<String>, String> {
         let mut command = Command::new(&self.program);
         command.args(&self.arguments).arg("-o").arg(library);
-        #[cfg(not(target_os = "macos"))]
-        if let Some(name) = library.file_name() {
-            // The dynamic loader finds this library by its soname when another library depends on it.
-            command.arg("-soname").arg(name);
-        }
+        // The dynamic loader finds this library by its name when another library depends on it.
+        let name = library.file_name().unwrap_or_default();
+        match cfg!(target_os = "macos") {
+            true => command.arg("-install_name").arg(Path::new("@rpath").join(name)),
+            false => command.arg("-soname").arg(name),
+        };
         let output = command.arg(object).args(needed).stdin(Stdio::null()).output();
         let output = output.map_err(|error| {
             format!(
@@ -102,6 +105,15 @@ impl Linker {
         let stderr = || String::from_utf8_lossy(&output.stderr).into_owned();
         Ok((!output.status.success()).then(stderr))
     }
+}
+
+/// On macOS, copies the line tables of a library to a file of their own, because the linker leaves them in the object file.
+fn line_tables(library: &Path) -> Option<PathBuf> {
+    cfg!(target_os = "macos").then_some(())?;
+    let file = crate::process::backtrace::separate_tables(library);
+    let mut dsymutil = Command::new("dsymutil");
+    dsymutil.arg("--flat").arg("-o").arg(&file).arg(library).stdin(Stdio::null());
+    dsymutil.output().ok()?.status.success().then_some(file)
 }
 
 /// Makes the undefined, hidden symbols of an ELF object visible, and returns whether there were any. This works around rustc

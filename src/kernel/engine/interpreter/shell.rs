@@ -54,6 +54,7 @@ pub fn run(
     let mut shell = command
         .spawn()
         .map_err(|error| failed(format!("the shell `sh` cannot be started: {error}")))?;
+    let _lifeline = pillars_unix::Lifeline::to(shell.id());
     leads(shell.id());
     let (sender, said) = sync_channel(PIECES);
     read(shell.stdout.take(), sender.clone(), Said::Out);

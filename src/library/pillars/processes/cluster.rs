@@ -129,7 +129,8 @@ impl Cluster {
             drop(held);
             // SAFETY: the child never uses the inherited descriptors again. It exits without dropping their owners.
             unsafe { pillars_unix::close_all_but(&socket) };
-            node::run(program, socket, place, syncs);
+            // SAFETY: the locks of the standard streams have been released, and the node holds no others.
+            unsafe { pillars_unix::go_on_after_fork(|| node::run(program, socket, place, syncs)) };
         };
         // SAFETY: `child` needs no other thread. This thread holds the locks of the standard streams during the fork,
         // and the child releases them.

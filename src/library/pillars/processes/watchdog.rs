@@ -56,9 +56,7 @@ fn watch(place: &Place, steps: &AtomicU64, inherited: u64) -> ! {
     end()
 }
 
-/// The resident memory of this process in KiB, or 0 where there is no `/proc`.
+/// The memory of this process in KiB, or 0 if the system does not tell.
 pub fn resident() -> u64 {
-    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
-    line.and_then(|line| line.split_whitespace().next()?.parse().ok()).unwrap_or(0)
+    pillars_unix::memory_of(std::process::id()).unwrap_or(0) >> 10
 }
