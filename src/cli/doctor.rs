@@ -15,9 +15,6 @@ use crate::kernel::LOG;
 use crate::kernel_spec::{self, Selection};
 use crate::python;
 
-/// Names the version of the compiler that the library for cells needs.
-const TOOLCHAIN: &str = include_str!("../../rust-toolchain.toml");
-
 /// Free disk space that a first build may need, in megabytes.
 const ENOUGH: u64 = 4_000;
 
@@ -85,14 +82,8 @@ fn compiler() -> Finding {
         Ok(toolchain) => toolchain,
         Err(error) => return Problem(error.to_string()),
     };
-    let wanted =
-        TOOLCHAIN.lines().find_map(|line| line.strip_prefix("channel = ")).unwrap_or_default();
-    let wanted = wanted.trim_matches('"');
-    if !toolchain.release().starts_with(&format!("rustc {wanted} ")) {
-        return Problem(format!(
-            "found {}, but the library for cells needs rustc {wanted}: run `rustup toolchain install {wanted}`",
-            toolchain.release()
-        ));
+    if let Err(error) = toolchain.check_version() {
+        return Problem(error.to_string());
     }
     match first_line(Command::new(&toolchain.cargo).arg("-V")) {
         Some(cargo) => Fine(format!("{}; {cargo}", toolchain.release())),
@@ -101,8 +92,9 @@ fn compiler() -> Finding {
             toolchain.release()
         )),
         None => Problem(format!(
-            "{} has no cargo: run `rustup toolchain install {wanted}`",
-            toolchain.release()
+            "{} has no cargo: install it with your package manager, or run `rustup toolchain install {}`",
+            toolchain.release(),
+            Toolchain::pinned()
         )),
     }
 }
@@ -136,6 +128,9 @@ fn python() -> Finding {
 }
 
 fn jupyter() -> Finding {
+    if let Some(dir) = python::around_with_jupyterlab() {
+        return Fine(format!("JupyterLab in {}", dir.display()));
+    }
     let own = python::environment_dir().ok().filter(|dir| python::environment_is_ready(dir));
     if let Some(dir) = own {
         let version = first_line(Command::new(dir.join("bin/python")).args([

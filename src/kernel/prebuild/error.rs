@@ -27,6 +27,12 @@ pub enum LibraryError {
         "no working Rust compiler: {0}; install the toolchain with rustup (https://rustup.rs) and make sure that `rustc` is on PATH"
     )]
     NoToolchain(String),
+    /// The compiler is not one with which the kernel has been tested.
+    #[error(
+        "{rustc} is Rust {found}, but Pillars needs Rust {pinned}: install that version with rustup (https://rustup.rs) or your package manager and put it first on PATH, or set PILLARS_ANY_RUST=1 to try this one",
+        pinned = crate::Toolchain::pinned()
+    )]
+    OtherRust { found: String, rustc: PathBuf },
     /// Something is not built yet, and cargo, which builds it, cannot be started.
     #[error(
         "a library that cells need is not built yet, and `cargo`, which builds it, cannot be started ({0}): install Rust with rustup (https://rustup.rs) and run `pillars install` in a new terminal"

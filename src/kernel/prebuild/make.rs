@@ -20,6 +20,7 @@ pub fn make(
     finish: Finish,
     report: &mut dyn FnMut(Progress),
 ) -> Result<String, LibraryError> {
+    toolchain.check_version()?;
     let root = source_root()?;
     let inputs = wanted(&root, toolchain, goal, sources)?;
     // Cargo compares only modification times, and a copied checkout may have changed files with old times.

@@ -24,6 +24,12 @@ pub struct Toolchain {
 /// The path of a bundled compiler, relative to the files that are installed with the program.
 const INSTALLED: &str = "rust/bin/rustc";
 
+/// Names the version of Rust that rustup chooses.
+const PINNED: &str = include_str!("../../../rust-toolchain.toml");
+
+/// Other versions with which the kernel's tests have passed; see `docs/rustc.md`.
+const ALSO_TESTED: [&str; 1] = ["1.96"];
+
 impl Toolchain {
     /// Finds the compiler that was installed with this program and built its libraries. Without one, it asks `RUSTC` or
     /// the rustc on PATH in the folder `root`, where rustup follows `rust-toolchain.toml`.
@@ -84,10 +90,34 @@ impl Toolchain {
         answer(Command::new(&self.cargo).arg("-V")).is_ok()
     }
 
+    /// The version that the checkout asks rustup for, such as `1.95.0`.
+    pub fn pinned() -> &'static str {
+        let channel = PINNED.lines().find_map(|line| line.strip_prefix("channel = "));
+        channel.unwrap_or_default().trim_matches('"')
+    }
+
+    /// Checks that the kernel has been tested with this compiler, unless `PILLARS_ANY_RUST` is set. Only rustup follows
+    /// the checkout's choice, and the kernel relies on behaviour that a new compiler may change.
+    ///
+    /// # Errors
+    /// [`LibraryError::OtherRust`].
+    pub fn check_version(&self) -> Result<(), LibraryError> {
+        let found = self.release().split(' ').nth(1).unwrap_or_default();
+        if is_tested(found) || std::env::var_os("PILLARS_ANY_RUST").is_some() {
+            return Ok(());
+        }
+        Err(LibraryError::OtherRust { found: found.to_owned(), rustc: self.rustc.clone() })
+    }
+
     /// The line such as `rustc 1.95.0 (…)`.
     pub fn release(&self) -> &str {
         self.version.lines().next().unwrap_or_default()
     }
+}
+
+fn is_tested(version: &str) -> bool {
+    let minor = |version| str::split(version, '.').take(2).collect::<Vec<_>>();
+    ALSO_TESTED.into_iter().chain([Toolchain::pinned()]).any(|it| minor(it) == minor(version))
 }
 
 fn existing(path: PathBuf) -> Option<PathBuf> {
