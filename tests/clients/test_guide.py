@@ -34,18 +34,23 @@ def steps(text):
 class Guide(OneKernel):
     def shown(self, code):
         """All that a cell shows, as text, and whether it failed. An endless one is interrupted when it has begun."""
-        texts = []
+        outputs = []
 
         def keep(message):
             content = message["content"]
             printed = content.get("text", "")
             shown = content.get("data", {}).get("text/plain") or "\n".join(content.get("traceback", []))
-            texts.append(printed or shown and f"{shown}\n")
+            text, name = printed or shown and f"{shown}\n", content.get("transient", {}).get("display_id")
+            # An update replaces its output, as on the screen. A progress bar is erased in this way.
+            if message["msg_type"] == "update_display_data":
+                outputs[:] = [(each, text if each == name else old) for each, old in outputs]
+            else:
+                outputs.append((name, text))
             if printed.startswith("begun"):
                 self.manager.interrupt_kernel()
 
         reply = self.client.execute_interactive(code, output_hook=keep, timeout=60)["content"]
-        return re.sub(r"\x1b\[[\d;]*m", "", "".join(texts)).strip("\n"), reply["status"] == "error"
+        return re.sub(r"\x1b\[[\d;]*m", "", "".join(text for _, text in outputs)).strip("\n"), reply["status"] == "error"
 
     def test_the_cell_of_the_readme_shows_what_the_readme_says(self):
         code, said = (block for kind, block, _ in BLOCK.findall(README.read_text()) if kind)
@@ -74,9 +79,7 @@ class Guide(OneKernel):
             kept"""
         for handler, promise in [("panic!()", "the program does not panic"), ("loop {}", "every handler returns")]:
             shown, failed = self.shown(actor % handler)
-            # A slow check also shows its progress.
-            lines = [line for line in shown.splitlines() if "replications" not in line]
-            self.assertEqual((lines, failed), ([promise, "42"], False))
+            self.assertEqual((shown.splitlines(), failed), ([promise, "42"], False))
 
     def follow(self, found):
         numbered = lambda text: re.sub(r"cell \d+", "cell N", text)
