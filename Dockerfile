@@ -1,7 +1,9 @@
 # JupyterLab with the kernel, the chapters and the library for cells, all prebuilt:
 #   docker build --tag pillars . && docker run --publish 8888:8888 pillars
-ARG BASE=quay.io/jupyter/minimal-notebook
+ARG BASE=quay.io/jupyter/minimal-notebook:python-3.13
 FROM rust:1.95.0 AS rust
+# Completion learns the standard library from its documentation.
+RUN rustup component add rust-docs
 FROM $BASE
 # The major version of the hub that starts the image: 5 for version 4 of Zero to JupyterHub's Helm chart.
 ARG HUB=5
@@ -24,6 +26,6 @@ RUN --mount=type=bind,target=/tmp/pillars,rw \
     && pillars install --sys-prefix --wait \
     && chapters="$CONDA_DIR/share/pillars/source/notebooks" \
     && pillars run "$chapters"/*.ipynb \
-    && cp -r "$chapters" "/home/$NB_USER/chapters" && chown -R "$NB_UID:$NB_GID" "/home/$NB_USER" \
+    && pillars chapters --with-results "/home/$NB_USER/chapters" && chown -R "$NB_UID:$NB_GID" "/home/$NB_USER" \
     && fix-permissions "$CONDA_DIR"
 USER $NB_UID

@@ -406,22 +406,11 @@ def spec_of_peer():
     return "evcxr"
 
 
-# For benches/start.py: only what cells take, and the memory; with cells that use polars if it is `polars`.
-ONLY = os.environ.get("CELLS_ONLY", "")
-if ONLY and ONLY != "polars":
-    CELLS = [row for row in CELLS if row[0] not in ("show frame", "lazy query")]
-
-
 def main():
     rustc = subprocess.check_output(["rustc", "--print", "sysroot"], text=True).strip() + "/bin/rustc"
     ours = Kernel("pillars")
-    if ONLY in ("", "polars"):
-        ours.must(FRAME)
+    ours.must(FRAME)
     peer = None
-    if ONLY:
-        cells(ours, peer, rustc)
-        ours.close()
-        return memory("pillars")
     if shutil.which("evcxr_jupyter"):
         peer = Kernel(spec_of_peer())
         for code in PEERS_SETUP:

@@ -1,161 +1,172 @@
-"""How long a newcomer waits for the first chart, and what cells take then: this checkout beside an earlier version.
+"""How long a newcomer waits for the first chart, beside Python with matplotlib and beside evcxr with plotters.
 
-    python3 benches/start.py [--earlier COMMIT] [--folder DIR] [--with-polars]
+    python3 benches/start.py [uv] [pip] [checkout] [--folder DIR]
 
-Both versions are cloned, built and run one after the other, each with an empty home folder; crates are downloaded before
-the clock starts. It needs what `cargo test` needs, 10 GB of disk, and half an hour on two cores.
+Each side starts with an empty home folder, installs itself and JupyterLab, starts JupyterLab, and draws a chart in a new
+kernel of that server. Packages and crates are downloaded while the clock runs. `uv` and `pip` install the wheels that
+wheel/complete.py has built, and `checkout` compiles a clone. It needs websocket-client, uv on PATH, and 10 GB of disk.
 """
 
 import argparse
 import json
 import os
 import pathlib
-import re
+import secrets
 import signal
 import subprocess
 import sys
 import tempfile
 import time
-import urllib.error
 import urllib.request
-from dataclasses import dataclass, field
+from dataclasses import dataclass
+from typing import Any
+
+import websocket
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 PORT = 8967
-CHART = 'Chart::new("first").line("l", &[0.0, 1.0], &[1.0, 2.0])'
-REQUIREMENTS = "tests/requirements.txt"
+TOKEN = secrets.token_hex()
+
+# What `pillars lab` installs, so that both sides get the same JupyterLab.
+JUPYTER = '--requirement "$CHECKOUT/src/cli/lab-requirements.txt"'
+WHEELS = '--find-links "$CHECKOUT/target/wheels" pillars-kernel'
+VENV = '"$PYTHON" -m venv env && env/bin/pip install'
+LAB = "env/bin/jupyter lab --allow-root"
+
+CHARTS = {
+    "pillars": 'Chart::new("first").line("l", &[0.0, 1.0], &[1.0, 2.0])',
+    "python3": "import matplotlib.pyplot as plt\nplt.plot([0, 1], [1, 2]);",
+    "rust": """:dep plotters = { version = "0.3", default-features = false, features = ["evcxr", "line_series"] }
+use plotters::prelude::*;
+evcxr_figure((640, 480), |root| {
+    let mut chart = ChartBuilder::on(&root).build_cartesian_2d(0.0..1.0, 1.0..2.0)?;
+    chart.draw_series(LineSeries::new([(0.0, 1.0), (1.0, 2.0)], &RED))?;
+    Ok(())
+})""",
+}
 
 
 @dataclass
-class Version:
-    """One of the two, in a folder of its own."""
+class Side:
+    """Shell commands that install and that start JupyterLab, and the name of a kernel."""
 
-    name: str
-    commit: str
-    folder: pathlib.Path
-    seconds: dict[str, float] = field(default_factory=dict)
-
-    @property
-    def source(self) -> pathlib.Path:
-        return self.folder / "source"
-
-    @property
-    def program(self) -> pathlib.Path:
-        return self.source / "target/release/pillars"
-
-    def environment(self) -> dict[str, str]:
-        """That of a new user, with the crates and the toolchain that are on this machine."""
-        home = pathlib.Path.home()
-        kept = {
-            "CARGO_HOME": os.environ.get("CARGO_HOME", str(home / ".cargo")),
-            "RUSTUP_HOME": os.environ.get("RUSTUP_HOME", str(home / ".rustup")),
-            "HOME": str(self.folder / "home"),
-        }
-        ours = ("PILLARS_", "JUPYTER_", "XDG_")
-        return {name: text for name, text in os.environ.items() if not name.startswith(ours)} | kept
+    install: str
+    lab: str
+    kernel: str
 
 
-def run(*words: str | pathlib.Path, cwd: pathlib.Path, env: dict[str, str] | None = None) -> str:
-    """What a program prints; its failure ends the benchmark."""
-    command = [str(word) for word in words]
-    ran = subprocess.run(command, check=False, cwd=cwd, env=env, capture_output=True, text=True)
-    if ran.returncode != 0:
-        sys.exit(f"{' '.join(map(str, words))} failed:\n{ran.stdout[-2000:]}{ran.stderr[-2000:]}")
-    return ran.stdout
+# For each way to install: Pillars, and its peer.
+WAYS = {
+    "uv": (
+        Side(f'uv tool install --python "$PYTHON" {WHEELS}', ".local/bin/pillars lab", "pillars"),
+        Side(f'uv venv --python "$PYTHON" env && uv pip install --python env {JUPYTER} matplotlib', LAB, "python3"),
+    ),
+    "pip": (
+        Side(f"{VENV} {WHEELS}", "env/bin/pillars lab", "pillars"),
+        Side(f"{VENV} {JUPYTER} matplotlib", LAB, "python3"),
+    ),
+    "checkout": (
+        Side(
+            'git clone "$CHECKOUT" clone && cd clone && cargo build --release',
+            "clone/target/release/pillars lab",
+            "pillars",
+        ),
+        Side(
+            f"cargo install evcxr_jupyter --version 0.22.0 --locked && .cargo/bin/evcxr_jupyter --install && {VENV} {JUPYTER}",
+            LAB,
+            "rust",
+        ),
+    ),
+}
 
 
-def first_chart(version: Version) -> None:
-    """The README's first command, until JupyterLab answers, and a notebook with one chart."""
-    (version.folder / "home").mkdir(parents=True)
-    run("git", "clone", "--quiet", ROOT, version.source, cwd=version.folder)
-    run("git", "checkout", "--quiet", version.commit, cwd=version.source)
-    run("cargo", "fetch", "--locked", cwd=version.source, env=version.environment())
-    cell: dict[str, object] = {
-        "cell_type": "code",
-        "execution_count": None,
-        "id": "one",
-        "metadata": {},
-        "outputs": [],
-        "source": CHART,
+def environment(home: pathlib.Path, has_uv: bool) -> dict[str, str]:
+    """That of a new user with this machine's toolchains."""
+    personal = ("PILLARS_", "JUPYTER_", "XDG_", "CARGO_HOME", "CARGO_TARGET_DIR")
+    folders = [it for it in os.get_exec_path() if has_uv or not pathlib.Path(it, "uv").exists()]
+    return {name: text for name, text in os.environ.items() if not name.startswith(personal)} | {
+        "HOME": str(home),
+        "PATH": os.pathsep.join(folders),
+        "RUSTUP_HOME": os.environ.get("RUSTUP_HOME", str(pathlib.Path.home() / ".rustup")),
+        "PYTHON": os.path.realpath(sys.executable),
+        "CHECKOUT": str(ROOT),
+        "JUPYTER_TOKEN": TOKEN,
     }
-    kernelspec = {"name": "pillars", "display_name": "Rust", "language": "rust"}
-    notebook = {"cells": [cell], "metadata": {"kernelspec": kernelspec}, "nbformat": 4, "nbformat_minor": 5}
-    chart = version.folder / "chart.ipynb"
-    chart.write_text(json.dumps(notebook))
-    begin = time.monotonic()
-    command = ["cargo", "run", "--release", "--locked", "--", "lab", "--no-browser", f"--port={PORT}"]
-    said = version.folder / "lab.log"
-    log = said.open("w")
-    lab = subprocess.Popen(
-        command, cwd=version.source, env=version.environment(), stdout=log, stderr=log, start_new_session=True
-    )
-    try:
-        while not answers():
-            if lab.poll() is not None:
-                sys.exit(f"{version.name}: JupyterLab did not start, see {log.name}")
-            if "Finished `release`" in said.read_text():
-                version.seconds.setdefault("program compiled", time.monotonic() - begin)
-            time.sleep(0.2)
-        version.seconds["JupyterLab answers"] = time.monotonic() - begin
-        run(version.program, "run", "--in-place", chart, cwd=version.folder, env=version.environment())
-        version.seconds["first chart"] = time.monotonic() - begin
-    finally:
-        os.killpg(lab.pid, signal.SIGTERM)
-        lab.wait()
-    assert "image/svg+xml" in chart.read_text(), f"{version.name} has shown no chart"
+
+
+def ask(path: str, body: dict[str, str] | None = None) -> Any:
+    data = json.dumps(body).encode() if body else None
+    request = urllib.request.Request(f"http://127.0.0.1:{PORT}/{path}", data, {"Authorization": f"token {TOKEN}"})
+    with urllib.request.urlopen(request, timeout=120) as answer:
+        return json.load(answer)
 
 
 def answers() -> bool:
     try:
-        urllib.request.urlopen(f"http://127.0.0.1:{PORT}/api", timeout=1).close()
-    except urllib.error.HTTPError:
-        return True
+        return "version" in ask("api")
     except OSError:
         return False
-    return True
 
 
-def cells(version: Version, python: pathlib.Path, polars: bool) -> dict[str, float]:
-    """Milliseconds by cell and megabytes of memory, as benches/cells.py of this checkout measures them."""
-    env = version.environment()
-    install: list[str | pathlib.Path] = [version.program, "install", "--no-analyzer"]
-    if polars and "--wait" in run(version.program, "install", "--help", cwd=version.folder, env=env):
-        install.append("--wait")
-    run(*install, *([] if polars else ["--no-library"]), cwd=version.folder, env=env)
-    chapter = version.source / "notebooks/01-queueing.ipynb"
-    env |= {"CELLS_ONLY": "polars" if polars else "1"}
-    said = run(python, ROOT / "benches/cells.py", chapter, cwd=version.folder, env=env)
-    found = {name.strip(): float(ms) for name, ms in re.findall(r"^(.{16}) +([\d.]+) ms ", said, re.MULTILINE)}
-    idle = re.search(r"(\d+) MB idle", said)
-    return found | ({"idle memory, MB": float(idle[1])} if idle else {})
+def draw(kernel: str) -> None:
+    """Starts a kernel in the server, and returns when it has shown its chart."""
+    started = ask("api/kernels", {"name": kernel})["id"]
+    socket = websocket.create_connection(f"ws://127.0.0.1:{PORT}/api/kernels/{started}/channels?token={TOKEN}", 900)
+    header = {"msg_id": "1", "msg_type": "execute_request", "session": "1", "username": "", "version": "5.3"}
+    content = {"code": CHARTS[kernel], "silent": False, "store_history": True, "allow_stdin": False}
+    socket.send(
+        json.dumps({"channel": "shell", "header": header, "parent_header": {}, "metadata": {}, "content": content})
+    )
+    while True:
+        message = json.loads(socket.recv())
+        if message["msg_type"] == "error":
+            sys.exit(f"the chart failed in {kernel}: {message['content']}")
+        shown = message["content"].get("data", {})
+        if any(kind.startswith("image/") or "<svg" in str(text) for kind, text in shown.items()):
+            return
+
+
+def measure(side: Side, home: pathlib.Path, has_uv: bool) -> list[float]:
+    """The seconds until the installation has ended, JupyterLab answers, and the chart arrives."""
+    home.mkdir(parents=True)
+    env, begin = environment(home, has_uv), time.monotonic()
+    with (home / "log").open("w") as log:
+        if subprocess.call(side.install, shell=True, cwd=home, env=env, stdout=log, stderr=log) != 0:
+            sys.exit(f"the installation failed: see {log.name}")
+        times = [time.monotonic() - begin]
+        command = [*side.lab.split(), "--no-browser", f"--port={PORT}"]
+        lab = subprocess.Popen(command, cwd=home, env=env, stdout=log, stderr=log, start_new_session=True)
+    try:
+        while not answers():
+            if lab.poll() is not None:
+                sys.exit(f"JupyterLab did not start: see {log.name}")
+            time.sleep(0.1)
+        times.append(time.monotonic() - begin)
+        draw(side.kernel)
+        return [*times, time.monotonic() - begin]
+    finally:
+        if lab.poll() is None:
+            os.killpg(lab.pid, signal.SIGTERM)
+        lab.wait()
 
 
 def main() -> None:
     arguments = argparse.ArgumentParser(description=__doc__.split("\n", 1)[0])
-    arguments.add_argument("--earlier", default="562a148", help="the commit to compare with")
-    arguments.add_argument("--folder", type=pathlib.Path, help="where to build; default: a temporary folder")
-    arguments.add_argument("--with-polars", action="store_true", help="also build polars and measure cells with it")
+    arguments.add_argument("ways", nargs="*", help=f"some of {', '.join(WAYS)}; default: all")
+    arguments.add_argument("--folder", type=pathlib.Path, help="where to install; default: a temporary folder")
     given = arguments.parse_args()
-    folder = given.folder or pathlib.Path(tempfile.mkdtemp(prefix="pillars-start-"))
-    folder.mkdir(parents=True, exist_ok=True)
-    run(sys.executable, "-m", "venv", folder / "clients", cwd=folder)
-    python = folder / "clients/bin/python"
-    run(python, "-m", "pip", "install", "--quiet", "--requirement", ROOT / REQUIREMENTS, cwd=folder)
-    versions = [Version(name, name, folder / name) for name in (given.earlier, "HEAD")]
-    head = run("git", "rev-parse", "HEAD", cwd=ROOT).strip()
-    versions[1].commit = head
-    for version in versions:
-        first_chart(version)
-        print(
-            f"{version.name}: " + ", ".join(f"{what} after {s:.0f} s" for what, s in version.seconds.items()),
-            flush=True,
-        )
-        version.seconds |= cells(version, python, given.with_polars)
-    earlier, now = (version.seconds for version in versions)
-    print(f"\n{'':<22} {given.earlier:>10} {'now':>10} {'ratio':>7}")
-    for what, before in earlier.items():
-        if what in now:
-            print(f"{what:<22} {before:10.1f} {now[what]:10.1f} {now[what] / before:7.2f}")
+    if unknown := set(given.ways) - set(WAYS):
+        arguments.error(f"{unknown.pop()} is not one of {', '.join(WAYS)}")
+    folder = (given.folder or pathlib.Path(tempfile.mkdtemp(prefix="pillars-start-"))).resolve()
+    for way in given.ways or WAYS:
+        totals = []
+        for side in WAYS[way]:
+            installed, answering, chart = measure(side, folder / way / side.kernel, way == "uv")
+            print(
+                f"{way}, {side.kernel}: installed {installed:.0f} s, JupyterLab {answering:.0f} s, chart {chart:.0f} s"
+            )
+            totals.append(chart)
+        print(f"{way}: peer/pillars {totals[1] / totals[0]:.2f}", flush=True)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-# Runs .ci/run: format, lints, the API reference and the tests.
+# Runs .ci/run: format, lints, the API reference and the tests. On macOS, it installs Pillars and runs the chapters.
 name: check
 
 on:
@@ -29,3 +29,15 @@ jobs:
       - name: Install valgrind, under which generated sessions run
         run: sudo apt-get update && sudo apt-get install --yes valgrind
       - run: .ci/run
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - name: The calls to the system, the guard of memory, and the linker's input
+        run: cargo test --locked --package pillars-unix --package pillars-process
+      - run: cargo run --release --locked -- install --wait
+      - run: target/release/pillars doctor
+      # Not `check`: Apple's mathematical functions may round differently, and hash maps have no fixed order.
+      - name: The chapters and their claims
+        run: target/release/pillars run notebooks/*.ipynb

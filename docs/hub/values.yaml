@@ -13,6 +13,8 @@ singleuser:
     guarantee: 512M
     limit: 2G
   extraEnv:
+    # For the cells of one notebook. The other half of the limit is for JupyterLab, the compiler and other notebooks.
+    PILLARS_MEMORY_MB: "1000"
     # All students read the library and the cells compiled in the image. What a student compiles is saved in the home folder.
     PILLARS_SHARED: /usr/local/share/pillars
     # Cells run from here if a student's volume is full, because a container's /dev/shm does not allow programs to run.
@@ -21,7 +23,7 @@ singleuser:
   lifecycleHooks:
     postStart:
       exec:
-        command: ["sh", "-c", "cp --recursive --no-clobber --no-target-directory /opt/conda/share/pillars/source/notebooks \"$HOME/chapters\" || true"]
+        command: ["sh", "-c", "/opt/conda/bin/pillars chapters --with-results \"$HOME/chapters\" || true"]
   storage:
     capacity: 2Gi
 # Who may log in; without this the chart admits everybody. This example admits members of a GitHub organisation. JupyterHub's documentation lists other logins.
