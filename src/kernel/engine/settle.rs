@@ -55,7 +55,9 @@ pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Pla
         is_declared(&steps[*at]) && !steps[at + 1..].iter().any(mentions)
     };
     let mut waits: BTreeSet<usize> = (joined..steps.len()).filter(is_idle).collect();
-    waits.iter().flat_map(|at| steps[*at].names()).for_each(|name| session.shadow(name));
+    // Statements above the declaration may still use the old variable.
+    let declared = waits.iter().flat_map(|at| steps[*at].names());
+    declared.filter(|name| !free.contains(*name)).for_each(|name| session.shadow(name));
     let mut plan = Plan::default();
     plan.program = loop {
         let runs: Vec<usize> = (0..steps.len()).filter(|at| !waits.contains(at)).collect();
