@@ -35,7 +35,10 @@ def fold_prediction(blocks: list[Any]) -> None:
     start = first(blocks, is_cell)
     answer = first(blocks, lambda it: isinstance(it, nodes.raw) and ANSWER.match(it.astext()))
     end = answer if blocks[answer:] else start + first(blocks[start:], lambda it: not is_cell(it) and not is_anchor(it))
-    if result := blocks[start:end]:
+    result = blocks[start:end]
+    while result and is_anchor(result[-1]):  # that of the answer
+        result.pop()
+    if result:
         wrap(result[0], result[-1], "pillars-fold book-result", "The result")
         for cell in result:
             cell["is_in_result"] = True

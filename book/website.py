@@ -3,7 +3,6 @@
 import html
 import io
 import re
-import shutil
 import sys
 from pathlib import Path
 from typing import Any
@@ -13,7 +12,7 @@ from sphinx.application import Sphinx
 from sphinx.util.console import nocolor
 from sphinx.util.docutils import docutils_namespace, patch_docutils
 
-from book import LECTURES, ROOT, sources
+from book import LECTURES, ROOT, api, sources
 from book.contents import Book
 
 SETTINGS = {
@@ -46,7 +45,7 @@ SETTINGS = {
 }
 
 
-def make(book: Book, api: Path | None, work: Path) -> Path:
+def make(book: Book, documented: Path | None, work: Path) -> Path:
     """Builds the site below `work`, and returns its folder."""
     written, site, warnings = work / "sources", work / "site", io.StringIO()
     sources.write(book, written)
@@ -59,8 +58,8 @@ def make(book: Book, api: Path | None, work: Path) -> Path:
             re.sub(rf"{re.escape(str(written))}/(\S+?)\.\w+:[\d:]*", lambda it: origin(book, it[1]), line),
             file=sys.stderr,
         )
-    if api:
-        shutil.copytree(api, site / "api", ignore=shutil.ignore_patterns(".lock"))
+    if documented:
+        api.copy(documented, site / "api")
     (site / ".nojekyll").touch()  # or GitHub Pages would leave out _static when it publishes a branch
     return site
 
