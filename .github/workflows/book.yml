@@ -23,8 +23,18 @@ jobs:
         with:
           path: target/book
 
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    env:
+      PILLARS_BROWSER: /usr/bin/google-chrome
+    steps:
+      - uses: actions/checkout@v7
+      - run: python3 -m venv target/clients && target/clients/bin/pip install --requirement tests/requirements.txt
+      - run: target/clients/bin/python tests/clients/test_book.py Course
+
   publish:
-    needs: build
+    needs: [build, test]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:

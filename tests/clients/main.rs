@@ -116,10 +116,13 @@ fn slides_are_legible_and_pages_fit_paper_and_phones() {
     println!("{}", passes("test_slides.py"));
 }
 
+/// tests/release/main.rs reads the book of the whole course.
 #[test]
-#[ignore = "builds the book and reads it in a browser"]
-fn the_book_works_offline_and_gives_nothing_away() {
-    println!("{}", passes("test_book.py"));
+#[ignore = "builds a book and reads it in a browser"]
+fn a_book_of_chosen_notebooks_works_offline() {
+    let test = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/test_book.py");
+    let ran = jupyter("python").arg(test).arg("Lecturer").output().unwrap();
+    assert!(ran.status.success(), "{}", shown(&ran));
 }
 
 #[test]

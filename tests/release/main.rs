@@ -27,3 +27,10 @@ fn all_chapters_pass_nbval_nbmake_and_papermill() {
     let ran = jupyter("python").arg(test).arg("Tools").env("CHAPTERS", "all").output().unwrap();
     assert!(ran.status.success(), "{}", shown(&ran));
 }
+
+#[test]
+fn the_book_works_offline_and_gives_nothing_away() {
+    let test = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/test_book.py");
+    let ran = jupyter("python").arg(test).arg("Course").output().unwrap();
+    assert!(ran.status.success(), "{}", shown(&ran));
+}
