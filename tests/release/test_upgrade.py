@@ -21,7 +21,9 @@ class Upgrade(User):
         cls.pip_install(f"{cls.clone}[coursework]")
 
     def nbgrader(self, *words):
-        self.runs(self.prefix / "bin/nbgrader", *words, cwd=self.home / "course")
+        """In the activated environment, because nbgrader calls other programs of it."""
+        path = f"PATH={self.prefix}/bin:/usr/bin:/bin"
+        self.runs("env", path, "nbgrader", *words, cwd=self.home / "course")
 
     def test_notebooks_history_and_a_course_open(self):
         # The first cell compiles the library.
@@ -46,7 +48,6 @@ class Upgrade(User):
         self.lab(self.pillars)
         self.assertEqual((chapters / CHAPTER).read_bytes(), saved)
         self.runs(self.pillars, "run", chapters / CHAPTER)
-        type(self).env |= {"PATH": "/usr/bin:/bin"}
         self.nbgrader("autograde", "queues")
         self.nbgrader("export", "--to", "grades.csv")
         with (course / "grades.csv").open() as grades:
