@@ -3,7 +3,8 @@
 
 use super::source::parse;
 use ra_ap_syntax::ast::{self, AstNode, AstToken, HasAttrs, HasName};
-use ra_ap_syntax::{SyntaxNode, TextRange};
+use ra_ap_syntax::{SyntaxNode, SyntaxToken, TextRange};
+use std::iter::successors;
 use std::path::Path;
 
 /// Macros that read a file.
@@ -34,15 +35,30 @@ pub fn with_whole_paths(code: &str, folder: &Path) -> String {
     code
 }
 
-/// The edit for a macro call such as `include_str!("data.txt")`, if its path is relative.
+/// A call such as `include_str!("data.txt")`, which may stand among the arguments of another macro. A call whose path
+/// another macro builds, as in `concat!(env!("HOME"), "/a")`, does not count.
+pub(crate) struct Reading {
+    pub name: SyntaxToken,
+    pub path: ast::String,
+}
+
+impl Reading {
+    /// The call whose arguments, with their brackets, are this node.
+    pub fn of(node: &SyntaxNode) -> Option<Self> {
+        let opening = ast::TokenTree::cast(node.clone())?.left_delimiter_token()?;
+        let before = successors(opening.prev_token(), SyntaxToken::prev_token);
+        let mut before = before.filter(|token| !token.kind().is_trivia());
+        before.next().filter(|token| token.text() == "!")?;
+        let name = before.next().filter(|token| READERS.contains(&token.text()))?;
+        let mut parts = node.children_with_tokens();
+        let path = parts.find_map(|part| ast::String::cast(part.into_token()?))?;
+        Some(Self { name, path })
+    }
+}
+
+/// The edit for a [`Reading`], if its path is relative.
 pub(crate) fn included(node: &SyntaxNode, folder: &Path) -> Option<(TextRange, String)> {
-    let call = ast::MacroCall::cast(node.clone())?;
-    let name = call.path()?.segment()?.name_ref()?;
-    READERS.contains(&&*name.text().to_string()).then_some(())?;
-    // A path that another macro builds, as in `concat!(env!("HOME"), "/a")`, stays as it is.
-    let tokens = call.token_tree()?.syntax().children_with_tokens();
-    let mut texts = tokens.filter_map(|part| ast::String::cast(part.into_token()?));
-    let path = texts.next()?;
+    let path = Reading::of(node)?.path;
     let file = path.value().ok()?.into_owned();
     let is_relative = Path::new(&file).is_relative();
     is_relative.then(|| (path.syntax().text_range(), format!("{:?}", folder.join(file))))
@@ -126,6 +142,7 @@ mod tests {
                 "let a = (include_bytes!( \"../a\" ), 1);",
                 "let a = (include_bytes!( \"/notes/../a\" ), 1);",
             ),
+            ("dbg!(include_str!(\"a\"))", "dbg!(include_str!(\"/notes/a\"))"),
             ("include_str!(\"/a.txt\")", "include_str!(\"/a.txt\")"),
             ("println!(\"include_str!(a)\")", "println!(\"include_str!(a)\")"),
             ("mod shapes;\nmod own { }", "#[path = \"/notes/shapes.rs\"] mod shapes;\nmod own { }"),

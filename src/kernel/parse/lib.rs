@@ -12,6 +12,7 @@ pub mod files;
 pub mod frames;
 mod free;
 mod imports;
+pub mod include;
 mod instrument;
 pub mod items;
 mod last;

@@ -2,6 +2,7 @@
 //! The joined text is then treated like a cell: its loops check for interrupts, and an edit to any file changes it.
 
 use super::files::included;
+use super::include::replacement;
 use super::nesting;
 use super::origin::{LoadedText, Origin};
 use super::source::{BEFORE, parse};
@@ -178,8 +179,9 @@ fn changes(text: &str, path: &Path, folder: &Path) -> Vec<(Range<usize>, Change)
     let beside = std::path::absolute(folder_of(path).join(".")).unwrap_or_default();
     let mut changes: Vec<(TextRange, Change)> = vec![];
     for node in parse.tree().syntax().descendants() {
-        if let Some((range, whole)) = included(&node, &beside) {
-            changes.push((range, Change::Text(whole)));
+        let written_out = replacement(&node, &beside, &[]);
+        if let Some((range, text)) = written_out.or_else(|| included(&node, &beside)) {
+            changes.push((range, Change::Text(text)));
         } else {
             changes.extend(declared(&node, folder_of(path), folder).unwrap_or_default());
         }
