@@ -120,6 +120,13 @@ fn try_to_build(
                         took.insert(artifact.package.clone(), begun.elapsed().as_secs_f64());
                     }
                     work += goal.weight(&artifact.package);
+                    let is_running =
+                        |name: &&String| crates.all.contains(*name) && !finished.contains(*name);
+                    if let Some(name) =
+                        begun.keys().filter(is_running).max_by_key(|name| begun[*name])
+                    {
+                        progress.name.clone_from(name);
+                    }
                     progress.done = finished.len().min(progress.total);
                     progress.fraction = (work / whole).min(1.0);
                     notes.write(&progress);

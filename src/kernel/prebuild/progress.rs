@@ -9,7 +9,7 @@ pub struct Progress {
     pub done: usize,
     /// The total number of crates; 0 until it is known.
     pub total: usize,
-    /// The crate that was started last, such as `polars-core v0.55.0`; empty if there is none.
+    /// The crate that was started last among those in progress, such as `polars-core v0.55.0`; may be empty.
     pub name: String,
     /// The share of the work that is done, 0 to 1: crates weighted by how long they take.
     pub fraction: f64,
