@@ -145,11 +145,11 @@ fn copy_notebook(from: &Path, to: &Path, edition: Edition) -> Result<()> {
     }
     if edition == Edition::WithoutResults {
         // These files come first, so that an interrupted copy leaves no notebook that cannot run.
-        for (name, sentence) in spoilers::conceal(notebook.cells_mut()) {
+        for (name, text) in spoilers::conceal(notebook.cells_mut()) {
             let path = to.with_file_name("").join(name);
             if let Some(folder) = path.parent().filter(|_| !is_taken(&path)) {
                 fs::create_dir_all(folder)?;
-                write_whole(&path, sentence.as_bytes())?;
+                write_whole(&path, text.as_bytes())?;
             }
         }
     }

@@ -12,16 +12,19 @@ use crate::files::hash;
 /// How the Markdown cell with the answer to a prediction begins, and how the answer ends.
 const ANSWER: (&str, &str) = ("<details><summary><b>The answer</b></summary>", "</details>");
 
+/// How a cell begins whose claims were moved to a file.
+const INCLUDED: &str = "// Checks the text above.\ninclude!";
+
 /// The calls whose first argument is a title or a claimed sentence.
 const CALLS: [&str; 6] = ["claim(", "arithmetic(", "::new(", "::logs(", ".title(", ".caption("];
 
-/// The sentences that were moved out of the code, by the paths of their files from the notebook's folder.
-pub type Sentences = BTreeMap<String, String>;
+/// What was moved out of the code, by the paths of its files from the notebook's folder.
+pub type Spoilers = BTreeMap<String, String>;
 
-/// Folds the explanations, and replaces the titles of results and the claims about them by `include_str!`. With the
-/// returned files beside it, the notebook gives the same outputs as before.
-pub fn conceal(cells: &mut [Value]) -> Sentences {
-    let mut sentences = Sentences::new();
+/// Folds the explanations, and moves the titles of results and the claims about them to files, which the cells include.
+/// With the returned files beside it, the notebook gives the same outputs as before.
+pub fn conceal(cells: &mut [Value]) -> Spoilers {
+    let mut spoilers = Spoilers::new();
     for at in 0..cells.len() {
         let (before, [answer, after @ ..]) = cells.split_at_mut(at) else { continue };
         if answer["cell_type"] != "markdown" || !source(answer).starts_with(ANSWER.0) {
@@ -29,12 +32,25 @@ pub fn conceal(cells: &mut [Value]) -> Sentences {
         }
         fold_explanation(answer, after.first_mut());
         let results = before.iter_mut().rev().take_while(|cell| cell["cell_type"] == "code");
-        let results = results.filter(|cell| has_tag(cell, "result") || has_tag(cell, "look"));
-        for cell in results.chain(after.iter_mut().find(|cell| has_tag(cell, "claims"))) {
-            cell["source"] = without_sentences(source(cell), &mut sentences).into();
+        for cell in results.filter(|cell| has_tag(cell, "result") || has_tag(cell, "look")) {
+            cell["source"] = without_sentences(source(cell), &mut spoilers).into();
+        }
+        let claims = after.iter_mut().find(|cell| has_tag(cell, "claims"));
+        // Two predictions can share a cell with claims.
+        if let Some(cell) = claims.filter(|cell| !source(cell).starts_with(INCLUDED)) {
+            let path = moved(source(cell).to_owned(), "rs", &mut spoilers);
+            cell["source"] = format!("{INCLUDED}(\"{path}\")").into();
         }
     }
-    sentences
+    spoilers
+}
+
+/// Returns the path of a file with this text. It is named after the content, so that chapters of different versions can
+/// share the folder.
+fn moved(text: String, ending: &str, spoilers: &mut Spoilers) -> String {
+    let path = format!("spoilers/{:016x}.{ending}", hash(&text));
+    spoilers.insert(path.clone(), text);
+    path
 }
 
 fn source(cell: &Value) -> &str {
@@ -66,7 +82,7 @@ fn folded(text: &str) -> String {
     whole.trim_end().to_owned()
 }
 
-fn without_sentences(code: &str, sentences: &mut Sentences) -> String {
+fn without_sentences(code: &str, spoilers: &mut Spoilers) -> String {
     let (mut new, mut rest) = (String::new(), code);
     while let Some(at) = rest.find('"') {
         let (before, from) = rest.split_at(at);
@@ -75,12 +91,7 @@ fn without_sentences(code: &str, sentences: &mut Sentences) -> String {
         let is_argument = CALLS.iter().any(|call| before.trim_end().ends_with(call));
         // Shorter texts are names, as in `Node::new("a")`.
         match text.filter(|text| is_argument && text.split(' ').count() > 2) {
-            Some(text) => {
-                // Named after the content, so that chapters of different versions can share the folder.
-                let path = format!("spoilers/{:016x}.txt", hash(&text));
-                new.push_str(&format!("include_str!(\"{path}\")"));
-                sentences.insert(path, text);
-            }
+            Some(text) => new += &format!("include_str!(\"{}\")", moved(text, "txt", spoilers)),
             None => new.push_str(&from[..from.len() - after.len()]),
         }
         rest = after;
@@ -114,7 +125,7 @@ mod tests {
     fn sentences_move_to_files_and_other_strings_stay() {
         let kept = r#"Node::new("a"); Chart::new(&format!("at {a} or so")).x("a b c"); claim("a b\tc d", x);"#;
         let code = format!("claim(\n  \"It \\\n   is \\\"so\\\".\", true); {kept}");
-        let mut sentences = Sentences::new();
+        let mut sentences = Spoilers::new();
         let new = without_sentences(&code, &mut sentences);
         let (path, text) = sentences.pop_first().unwrap();
         assert_eq!(new, format!("claim(\n  include_str!(\"{path}\"), true); {kept}"));

@@ -34,6 +34,8 @@ fn a_copy_gives_no_result_away_and_then_shows_what_the_original_shows() {
     let code = |notebook: &Path| Value::from(of_code(notebook, "source")).to_string();
     let (original, copy) = (&chapters()[0], folder.join(name));
     assert!(code(original).contains(sentence) && !code(&copy).contains(sentence));
+    let checks = |notebook| code(notebook).matches("claim(").count();
+    assert!(checks(&copy) < checks(original), "the numbers in claims give results away too");
     assert!(fs::read_to_string(&copy).unwrap().contains("<summary>The explanation</summary>"));
 
     let ran = bare_pillars().args(["run", "--in-place"]).arg(&copy).output().unwrap();
