@@ -374,9 +374,6 @@ def memory(name):
     kernel.must(fresh("1 + @"))
     time.sleep(0.5)
     idle = kernel.memory()
-    if ONLY == "1":
-        print(f"memory: {idle:.0f} MB idle")
-        return kernel.close()
     kernel.must(FRAME)
     kernel.must(fresh(CELLS[5][1]))
     time.sleep(0.5)

@@ -18,8 +18,8 @@ use crate::{background, jupyterlab, progress, python};
 ///
 /// Uses the JupyterLab of the Python environment in which Pillars is installed, or the one on PATH. Without these, the
 /// first start installs JupyterLab in an environment of its own, with uv if that is on PATH. It also registers the kernel
-/// for this user, so that VS Code finds it, and builds the library for cells if that is missing, which takes about five
-/// minutes on two cores. If you interrupt it, the next start continues. Later starts take seconds.
+/// for this user, so that VS Code finds it, and builds the library for cells if that is missing, which takes several
+/// minutes. If you interrupt it, the next start continues. Later starts take seconds.
 #[derive(Args)]
 pub struct Lab {
     /// Print the address instead of opening a browser
