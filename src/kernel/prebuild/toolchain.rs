@@ -143,3 +143,44 @@ fn complaint(output: &Output) -> String {
     let first = text.lines().find(|line| line.contains("error")).or_else(|| text.lines().next());
     first.map_or_else(|| output.status.to_string(), |line| line.trim().to_owned())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fs;
+
+    /// Whether cargo, in the checkout, accepts a compiler that reports this version.
+    fn cargo_accepts(version: &str, folder: &Path, any_rust: Option<&str>) -> bool {
+        let rustc = folder.join(version);
+        if !rustc.exists() {
+            let script = format!("#!/bin/sh\nrustc \"$@\" | sed 's/^rustc [^ ]*/rustc {version}/'");
+            fs::write(&rustc, script).unwrap();
+            pillars_unix::make_executable(&rustc).unwrap();
+        }
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(["check", "--offline", "--bin", "none"]).current_dir(env!("CARGO_MANIFEST_DIR"));
+        cargo.env("CARGO_TARGET_DIR", folder).env("RUSTC", rustc);
+        cargo.env_remove("RUSTC_WRAPPER").env_remove("PILLARS_ANY_RUST");
+        let ran = cargo.envs(any_rust.map(|it| ("PILLARS_ANY_RUST", it))).output().unwrap();
+        let said = String::from_utf8_lossy(&ran.stderr);
+        // With an accepted compiler, cargo goes on to look for the program.
+        let is_accepted = said.contains("no bin target named `none`");
+        assert_ne!(is_accepted, said.contains(&format!("this is Rust {version}, but")), "{said}");
+        is_accepted
+    }
+
+    #[test]
+    fn cargo_refuses_the_same_versions_before_it_compiles_anything() {
+        let folder = tempfile::tempdir().unwrap();
+        let tested = ALSO_TESTED.map(|minor| format!("{minor}.1"));
+        let others = [Toolchain::pinned(), "1.950.0", "1.195.0"];
+        for version in tested.iter().map(String::as_str).chain(others) {
+            assert_eq!(
+                cargo_accepts(version, folder.path(), None),
+                is_tested(version),
+                "{version}"
+            );
+        }
+        assert!(cargo_accepts("1.195.0", folder.path(), Some("1")));
+    }
+}
