@@ -5,7 +5,7 @@
 
 use crate::tools::actor::{NoClients, Service, System, TransactionSpec};
 use crate::tools::cluster::Scenario;
-use crate::tools::consistency::{KeyValueSpec, RegisterSpec, SetSpec};
+use crate::tools::consistency::{CounterSpec, KeyValueSpec, RegisterSpec, SetSpec};
 use crate::tools::sim::Trials;
 use crate::truth::election::ElectionSpec;
 use crate::truth::paxos::ConsensusSpec;
@@ -15,6 +15,7 @@ use std::hint::black_box;
 /// Uses the tools once with each object.
 pub fn all(scenario: &Scenario) {
     tools::<ConsensusSpec>(scenario);
+    tools::<CounterSpec>(scenario);
     tools::<ElectionSpec>(scenario);
     tools::<KeyValueSpec>(scenario);
     tools::<NoClients>(scenario);

@@ -14,7 +14,7 @@ const PROCESSES: usize = 9;
 
 impl Rich for ReplicaCheck {
     fn bundle(&self) -> Bundle {
-        let table = trials(self).bundle();
+        let table = trials(self);
         if self.mistakes.is_empty() {
             return table;
         }

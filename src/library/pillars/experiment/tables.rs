@@ -9,6 +9,7 @@ use crate::intelligence::ChaosRun;
 use crate::intelligence::Playback;
 use crate::request::PathSurvey;
 use crate::table::Table;
+use crate::tools::cluster::{Measured, ScenarioResults, Workload};
 use crate::tools::process::Statistics;
 use crate::tools::sim::Estimate;
 use crate::work::{Balancer, Estimates, Flow, Queue, RetryStorm, Theory, TheoryError};
@@ -168,6 +169,24 @@ impl Rich for Vec<Estimate> {
     fn bundle(&self) -> Bundle {
         self.table().bundle()
     }
+}
+
+impl<O: Workload> Rich for ScenarioResults<O> {
+    fn bundle(&self) -> Bundle {
+        summary(self).bundle()
+    }
+}
+
+/// What the checkers say about simulated runs.
+fn summary(runs: &Measured) -> Table {
+    let wrong = runs.verdicts().iter().filter(|it| it.is_violation()).count();
+    let broken = runs.count() - runs.safe_runs();
+    Table::new("Simulated runs; availability and latency are methods of this value")
+        .counts("runs", &[runs.count()])
+        .counts("not linearizable", &[wrong])
+        .counts("undecided", &[runs.undecided()])
+        .counts("with a broken invariant", &[broken])
+        .numbers("messages per request", &[runs.messages().mean])
 }
 
 /// A cell that ends in `theory()` needs no `unwrap`.

@@ -22,7 +22,8 @@ impl Holds for ReplicaCheck {
         let first = self.mistakes.first();
         let found =
             first.map(|it| format!("a run breaks the promise “{}”: {}", it.property, it.what));
-        (self.holds(), clause(&found.unwrap_or_default()))
+        let doubt = self.doubt.as_ref().map(|why| format!("the runs prove nothing, because {why}"));
+        (self.holds(), clause(&found.or(doubt).unwrap_or_default()))
     }
 }
 

@@ -76,11 +76,16 @@ impl From<Judged> for Verdict {
     }
 }
 
+/// Whether a run shows a call that gets no answer.
+fn waits(run: &Replay) -> bool {
+    run.holds() || run.is_endless()
+}
+
 /// The last steps of a run with their numbers, and a title for them. Where a call waits, retries and heartbeats would crowd
 /// out the cause, so steps that repeat an earlier one are left out.
 fn telling(run: &Replay) -> (String, Vec<(usize, String)>) {
     let mut seen = BTreeSet::new();
-    let steps = (1..).zip(run.steps()).filter(|(_, it)| !run.holds() || seen.insert(*it));
+    let steps = (1..).zip(run.steps()).filter(|(_, it)| !waits(run) || seen.insert(*it));
     let mut steps: Vec<_> = steps.map(|(number, step)| (number, cut(step, LINE))).collect();
     let which = if steps.len() < run.steps().len() { " that repeat no earlier one" } else { "" };
     let left_out = steps.drain(..steps.len().saturating_sub(STEPS)).count();
@@ -90,7 +95,7 @@ fn telling(run: &Replay) -> (String, Vec<(usize, String)>) {
 
 /// The run as HTML, with its telling steps if it is long and a call waits.
 fn html(run: &Replay) -> String {
-    if !run.holds() || run.steps().len() <= STEPS {
+    if !waits(run) || run.steps().len() <= STEPS {
         return illustrated(run);
     }
     let (title, steps) = telling(run);

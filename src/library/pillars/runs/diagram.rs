@@ -31,7 +31,8 @@ pub fn diagram(run: &Replay) -> Option<Bundle> {
     let in_flight = |drawn: &SpaceTime| drawn.messages.iter().filter(|it| is_in_flight(it)).count();
     let undelivered = in_flight(&drawn);
     keep_latest_lanes(&mut drawn, run.nodes().len());
-    keep_latest(&mut drawn.messages, if run.holds() { IN_FLIGHT } else { 0 }, is_in_flight);
+    let shows_in_flight = run.holds() || run.cycle().is_some();
+    keep_latest(&mut drawn.messages, if shows_in_flight { IN_FLIGHT } else { 0 }, is_in_flight);
     keep_latest(&mut drawn.messages, MESSAGES, |_| true);
     let undelivered = undelivered - in_flight(&drawn);
     let left_out = [

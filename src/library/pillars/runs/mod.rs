@@ -12,7 +12,7 @@ use crate::text::{content, with_collapsed_hint};
 use pillars_models::tools::actor::{Coverage, Fuzzed, ModelCheck, Replay, System};
 use pillars_models::tools::fuzz::{Mistake, ReplicaCheck};
 use std::ops::Range;
-use words::{banner, counted, cut, folded, marked, note};
+use words::{VERDICT, banner, counted, cut, folded, marked, note};
 
 /// The most steps that are listed, and the most of them that are not folded.
 const LISTED: usize = 100;
@@ -44,6 +44,13 @@ impl Page {
         self.html += &note(text);
     }
 
+    /// Adds what has happened in no run.
+    fn never(&mut self, clauses: &[String]) {
+        if !clauses.is_empty() {
+            self.note(&format!("In all runs, {}.", clauses.join("; ")));
+        }
+    }
+
     fn add(&mut self, part: &Bundle) {
         self.plain.extend(part.text("text/plain").map(str::to_owned));
         self.html += &player::page(part);
@@ -72,7 +79,12 @@ impl Page {
                 counted(first, "step")
             ));
         }
-        let lines = |part: Range<usize>| part.map(|at| (at + 1, cut(&steps[at], LINE)));
+        let cycle = run.cycle().unwrap_or_default();
+        let line = |at: usize| {
+            let sign = if cycle.contains(&at) { "↻ " } else { "" };
+            (at + 1, format!("{sign}{}", cut(&steps[at], LINE)))
+        };
+        let lines = |part: Range<usize>| part.map(line);
         self.plain
             .extend(lines(first..steps.len()).map(|(number, it)| format!("{number:3}. {it}")));
         let list = |part: Range<usize>| {
@@ -157,6 +169,7 @@ impl Rich for ModelCheck {
             .texts("outcome", &outcomes.iter().map(String::as_str).collect::<Vec<_>>());
         page.add(&table.limit(searches.len()).bundle());
         page.note(self.assumptions());
+        page.never(self.never());
         if let Some(run) = self.counterexample().or_else(|| self.example()) {
             page.run(&run);
         }
@@ -166,8 +179,10 @@ impl Rich for ModelCheck {
 
 impl Rich for Fuzzed {
     fn bundle(&self) -> Bundle {
-        let mut page = Page::default();
-        page.add(&trials(self).bundle());
+        let mut page = Page::summary(self, self.walks());
+        if self.mistakes.is_empty() && !self.checks_progress() {
+            page.note("Progress is not checked, because the system promises none.");
+        }
         for (mistake, run) in self.mistakes.iter().zip(self.counterexamples()) {
             let (what, runs) = (mistake.what.trim_end_matches('.'), counted(mistake.runs, "run"));
             let stop = if what.ends_with('?') { "" } else { "." };
@@ -181,7 +196,7 @@ impl Rich for Fuzzed {
             };
             // The words of a mistake may refer to times, and those of its replay to steps.
             if !mistake.what.contains(&broken.what) {
-                page.note(&marked(None, &run.verdict()));
+                page.note(&cut(&run.verdict(), VERDICT));
             }
             page.run(run);
         }
@@ -189,20 +204,49 @@ impl Rich for Fuzzed {
     }
 }
 
+/// The table of the trials, and what keeps them from proving more.
+pub(crate) fn trials(check: &ReplicaCheck) -> Bundle {
+    match (&check.never[..], check.undecided) {
+        ([], 0) => table(check, (0, 0)).bundle(),
+        _ => Page::summary(check, (0, 0)).finish(),
+    }
+}
+
+impl Page {
+    /// `walks` is the number of walks, and of those with a mistake.
+    fn summary(check: &ReplicaCheck, walks: (usize, usize)) -> Self {
+        let mut page = Self::default();
+        if let Some(doubt) = check.doubt.as_ref().filter(|_| check.mistakes.is_empty()) {
+            page.verdict(None, &format!("The runs prove nothing, because {doubt}."));
+        }
+        page.add(&table(check, walks).bundle());
+        if check.mistakes.is_empty() {
+            page.never(&check.never);
+        }
+        if check.undecided > 0 {
+            let runs = counted(check.undecided, "run");
+            page.note(&format!(
+                "In {runs} too many calls overlap to decide whether the answers are consistent."
+            ));
+        }
+        page
+    }
+}
+
 /// The number of runs of each trial, and of those with a mistake.
-pub(crate) fn trials(check: &ReplicaCheck) -> Table {
-    let names: Vec<&str> = check.tried.iter().map(|it| it.trial.name()).collect();
-    let runs: Vec<usize> = check.tried.iter().map(|it| it.runs).collect();
-    let wrong: Vec<usize> = check.tried.iter().map(|it| it.wrong).collect();
+fn table(check: &ReplicaCheck, (walks, wrong): (usize, usize)) -> Table {
+    let mut rows: Vec<_> =
+        check.tried.iter().map(|it| (it.trial.name(), it.runs, it.wrong)).collect();
+    rows.extend((walks > 0).then_some(("walks from rare states", walks, wrong)));
     let title = match check.mistakes.len() {
         0 => "No mistake was found".to_owned(),
         1 => "A mistake was found".to_owned(),
         more => format!("{more} mistakes were found"),
     };
     Table::new(&title)
-        .texts("what goes wrong", &names)
-        .counts("runs", &runs)
-        .counts("runs with a mistake", &wrong)
+        .texts("what goes wrong", &rows.iter().map(|it| it.0).collect::<Vec<_>>())
+        .counts("runs", &rows.iter().map(|it| it.1).collect::<Vec<_>>())
+        .counts("runs with a mistake", &rows.iter().map(|it| it.2).collect::<Vec<_>>())
 }
 
 /// The last steps of the simulated run that shows a mistake, to step through.

@@ -4,7 +4,7 @@ use crate::text::content;
 use pillars_models::tools::number::grouped;
 
 /// The most characters of a verdict.
-const VERDICT: usize = 1500;
+pub const VERDICT: usize = 1500;
 
 /// "1 step", "1,200 steps".
 pub fn counted(count: usize, what: &str) -> String {
@@ -24,7 +24,7 @@ pub fn cut(text: &str, most: usize) -> String {
 
 /// A verdict as plain text. `holds` is `None` if the question is still open.
 pub fn marked(holds: Option<bool>, text: &str) -> String {
-    let mark = holds.map_or("", |holds| if holds { "✓ " } else { "✗ " });
+    let mark = holds.map_or("? ", |holds| if holds { "✓ " } else { "✗ " });
     format!("{mark}{}", cut(text, VERDICT))
 }
 

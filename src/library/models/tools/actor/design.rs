@@ -3,16 +3,14 @@
 use super::ledger::Ledger;
 use super::node::{Make, Node};
 use super::object::Object;
+use super::pledge::{Condition, Pledges};
 use super::roles::Roles;
 use super::states::States;
 use super::value::Value;
 use crate::cluster::Request;
-use crate::fuzz::Fuzzer;
+use crate::fuzz::{Fuzzer, Liveness};
 use std::any::TypeId;
 use std::sync::Arc;
-
-/// A condition on the states of all nodes.
-pub(super) type Condition = Arc<dyn Fn(&States) -> bool + Send + Sync>;
 
 /// The calls that a client may make in the request with a number.
 pub(super) type Menu = Arc<dyn Fn(usize) -> Vec<Value> + Send + Sync>;
@@ -33,8 +31,14 @@ pub(super) struct Design {
     pub makes: Vec<Make>,
     /// The type of the messages, and its name.
     pub message: Option<(TypeId, &'static str)>,
+    /// The names of its variants.
+    pub variants: &'static [&'static str],
     pub object: Arc<dyn Object>,
     pub invariants: Vec<(&'static str, Condition)>,
+    pub pledges: Pledges,
+    pub answers_every_call: bool,
+    /// Whether a level of liveness has been chosen that requires progress.
+    pub states_liveness: bool,
     pub monitor: Option<Arc<dyn Fn() -> Monitor + Send + Sync>>,
     pub menu: Option<Menu>,
     pub fuzzer: Fuzzer,
@@ -53,6 +57,24 @@ impl Design {
         (0..self.roles.nodes()).map(|node| self.node(node)).collect()
     }
 
+    pub fn has_replicas(&self) -> bool {
+        self.node(0).is_persistent()
+    }
+
+    /// Whether the system has promises of progress beyond the default.
+    pub fn states_progress(&self) -> bool {
+        !self.pledges.all.is_empty() || self.answers_every_call
+    }
+
+    /// Whether new requests must be answered.
+    pub fn must_answer(&self) -> bool {
+        self.object.has_clients() && self.fuzzer.liveness > Liveness::NotRequired
+    }
+
+    pub fn promises_progress(&self) -> bool {
+        self.states_progress() || self.must_answer()
+    }
+
     /// The calls that a client may make in a request. A node's further clients have higher numbers than the nodes.
     pub fn calls(&self, client: usize, request: Request) -> Vec<Value> {
         match &self.menu {
@@ -65,14 +87,18 @@ impl Design {
 
     pub fn broken_invariant(&self, states: &States) -> Option<Breach> {
         let (name, _) = self.invariants.iter().find(|(_, holds)| !holds(states))?;
+        Some((name, format!("the invariant does not hold for {}", self.described(states))))
+    }
+
+    /// The state of each node, in words.
+    pub fn described(&self, states: &States) -> String {
         let describe = |(number, node): (usize, &&Node)| {
             let label = Some(node.program.label()).filter(|label| !label.is_empty());
             let state = label.unwrap_or_else(|| format!("{:?}", node.program.shown()));
             let state = if node.is_up { cut(state) } else { "down".to_owned() };
             format!("{}: {state}", self.roles.name(number))
         };
-        let nodes: Vec<String> = states.nodes.iter().enumerate().map(describe).collect();
-        Some((name, format!("the invariant does not hold for {}", nodes.join("; "))))
+        states.nodes.iter().enumerate().map(describe).collect::<Vec<_>>().join("; ")
     }
 
     pub fn inconsistency(&self, ledger: &Ledger) -> Option<Breach> {

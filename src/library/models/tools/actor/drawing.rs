@@ -4,7 +4,7 @@ use super::design::Design;
 use super::io::Output;
 use super::node::Node;
 use super::roles::Roles;
-use super::step::{Action, Step};
+use super::step::{Action, Ending, Step};
 use crate::cluster::{Arrow, During, LocalEvent, SpaceTime, brief};
 use pillars_core::sorting::SharedSort as _;
 
@@ -18,6 +18,8 @@ pub(super) struct Drawing {
     arrows: Vec<usize>,
     labels: Vec<String>,
     down: Vec<Option<f64>>,
+    /// The latest step of each node.
+    acted: Vec<f64>,
 }
 
 impl Drawing {
@@ -26,13 +28,16 @@ impl Drawing {
         let processes = (0..nodes).map(|node| roles.name(node)).collect();
         let drawn = SpaceTime { processes, ..SpaceTime::default() };
         let (labels, down) = (vec![String::new(); nodes], vec![None; nodes]);
-        Self { drawn, time: 0.0, arrows: vec![], labels, down }
+        Self { drawn, time: 0.0, arrows: vec![], labels, down, acted: vec![0.0; nodes] }
     }
 
     /// Draws the cause of a step. `letter` is the number of its message, if it has one.
     pub fn begins(&mut self, design: &Design, step: &Step, letter: Option<usize>) {
         self.time += f64::from(u8::from(!step.is_start()));
         let (node, time) = (step.node, self.time);
+        if step.event().is_some() {
+            self.acted[node] = time;
+        }
         let arrow = letter.map(|letter| self.arrows[letter]);
         match (&step.action, arrow.map(|at| &mut self.drawn.messages[at])) {
             (Action::Lose { .. }, Some(arrow)) => arrow.lost = Some(time),
@@ -61,6 +66,7 @@ impl Drawing {
                 }
             }
             (Action::Restart { .. }, _) => self.comes_back(node),
+            (Action::End(Ending::Loop(length)), _) => self.loops(*length),
             _ => {}
         }
     }
@@ -133,6 +139,14 @@ impl Drawing {
             processes.push(name);
             processes.len() - 1
         })
+    }
+
+    /// Marks the steps before this one as a loop, on the lanes of the nodes that take part.
+    fn loops(&mut self, length: usize) {
+        let (from, to) = (self.time - length as f64 - HOP, self.time - 1.0 + HOP);
+        for process in (0..self.acted.len()).filter(|node| self.acted[*node] > from) {
+            self.drawn.whiles.push(During { process, from, to, label: "loop".to_owned() });
+        }
     }
 
     fn comes_back(&mut self, process: usize) {

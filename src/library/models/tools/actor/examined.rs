@@ -1,21 +1,37 @@
 //! What the judge of the labs needs of a system.
 
-use super::fuzzed::Simulation;
 use super::independence::Lives;
 use super::interface::Service;
 use super::observer::Observer;
+use super::pledge::EVERY_CALL;
+use super::replay::Replay;
 use super::simulated::simulate;
+use super::simulation::Simulation;
+use super::starved::Starved;
 use super::system::System;
 use super::usage::Usage;
-use crate::cluster::{Calls, Load, Outcome, Plan, Scenario};
+use super::value::Value;
+use super::walk::Walks;
+use crate::cluster::{Asking, Calls, Load, Outcome, Plan, Scenario, Schedule};
 use crate::fuzz::Consistency;
+use pillars_core::sim::Rng;
 use std::sync::Arc;
+
+pub(crate) struct Walking<'a> {
+    pub seed: u64,
+    pub crashes: bool,
+    /// Whether a run that breaks a promise is shortened.
+    pub shortens: bool,
+    /// It is called now and then.
+    pub progress: &'a (dyn Fn() + Sync),
+}
 
 impl<O: Service> System<O> {
     /// Gives each node of the first role one client, which waits for each answer. The `spared` nodes never restart.
     pub(crate) fn with_patient_clients(mut self, spared: Vec<usize>) -> Self {
         let design = Arc::make_mut(&mut self.design);
         (design.has_patient_clients, design.spared) = (true, spared);
+        design.answers_every_call = true;
         self
     }
 
@@ -27,6 +43,22 @@ impl<O: Service> System<O> {
         self.design.roles.name(node)
     }
 
+    /// Walks with these calls for so many steps. Returns the number of walks, and a run that breaks a promise.
+    pub(crate) fn walk(
+        &self,
+        load: &Load<O::Call>,
+        steps: usize,
+        how: Walking,
+    ) -> (usize, Option<Replay>) {
+        let call = |number: usize, random: &mut Rng| {
+            Value::new((load.next)(Asking { client: 0, own: number, number, reads: 0.3 }, random))
+        };
+        let Walking { seed, crashes, shortens, progress } = how;
+        let walked = Walks { design: &self.design, call: &call, crashes, shortens }
+            .run(seed, steps, progress);
+        (walked.count, walked.found)
+    }
+
     /// The system on the simulator, with these calls.
     pub(crate) fn under(&self, load: Load<O::Call>) -> Simulation<'_, O> {
         Simulation { design: &self.design, load: Some(load) }
@@ -34,6 +66,20 @@ impl<O: Service> System<O> {
 }
 
 impl<O: Service> Simulation<'_, O> {
+    /// The run of a schedule without its times, or `None` if it has more than `most` steps.
+    pub(crate) fn replay(&self, schedule: &Schedule, most: usize) -> Option<Replay> {
+        let steps = self.steps(schedule);
+        (steps.len() <= most).then(|| Replay::of(self.design, &steps))
+    }
+
+    /// The same for a schedule that leaves a call unanswered. It ends with how the run goes on for ever, if its faults
+    /// are over.
+    pub(crate) fn starved(&self, schedule: &Schedule, loses: bool, most: usize) -> Option<Replay> {
+        let steps = Some(self.steps(schedule)).filter(|steps| steps.len() <= most)?;
+        let starved = Starved { design: self.design, promise: EVERY_CALL, loses, requests: vec![] };
+        Some(Replay::of(self.design, &starved.whole(&steps).unwrap_or(steps)))
+    }
+
     /// Carries out the first run of a scenario, and measures it.
     pub(crate) fn measured(&self, scenario: &Scenario) -> (Outcome<O>, Usage) {
         let mut usage = Usage::new(self.design.roles.nodes());

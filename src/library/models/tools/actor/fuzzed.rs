@@ -1,91 +1,76 @@
-//! A system on the simulator and under the fuzzer.
+//! A system under the fuzzer.
 
 use super::design::Design;
 use super::interface::Service;
+use super::pledge::EVERY_CALL;
 use super::replay::Replay;
-use super::simulated::simulate;
-use super::step::Step;
-use crate::cluster::{Calls, FLOODS, Load, Outcome, Plan, Protocol, Scenario, Schedule, SpaceTime};
-use crate::fuzz::{Mistake, ReplicaCheck};
+use super::simulation::Simulation;
+use super::starved::Starved;
+use super::step::{Action, Step};
+use super::value::Value;
+use super::walk::{Walked, Walks};
+use crate::cluster::{FLOODS, Schedule};
+use crate::fuzz::{Lack, Mistake, ReplicaCheck, Shown, Tested};
+use pillars_core::sim::Rng;
 use std::ops::Deref;
 use std::sync::Arc;
 
 /// The number of steps that show how a flood of messages begins.
 const FLOOD_STEPS: usize = 100;
 
-/// A system on the simulator.
-pub(crate) struct Simulation<'a, O: Service> {
-    pub(super) design: &'a Arc<Design>,
-    pub(super) load: Option<Load<O::Call>>,
-}
+/// The most steps of a run without progress that are replayed.
+const REPLAYED: usize = 20_000;
 
-impl<'a, O: Service> Simulation<'a, O> {
-    pub(super) const fn of(design: &'a Arc<Design>) -> Self {
-        Self { design, load: None }
-    }
+/// The steps of all simulated runs together, up to which short runs are repeated: with walks after them, and without.
+const SIMULATED: (u64, u64) = (500_000, 800_000);
 
-    /// The run of a schedule without its times, or `None` if it has more than `most` steps.
-    pub(crate) fn replay(&self, schedule: &Schedule, most: usize) -> Option<Replay> {
-        let mut steps = vec![];
-        self.carry_out(Plan::follow(schedule, false), Some(&mut steps));
-        (steps.len() <= most).then(|| Replay::of(self.design, &steps))
-    }
+/// The most steps of all walks together.
+const WALKED: usize = 120_000;
 
-    fn carry_out(
-        &self,
-        plan: Plan,
-        steps: Option<&mut Vec<Step>>,
-    ) -> (Outcome<O>, SpaceTime, Option<Schedule>) {
-        let mut calls = Calls::<O>::of(self.load.clone());
-        simulate(self.design, plan, &mut calls, steps, None).with(calls)
-    }
-}
+/// The steps of a schedule, without their times.
+type Steps<'a> = &'a dyn Fn(&Schedule) -> Vec<Step>;
 
-impl<O: Service> Protocol<O> for Simulation<'_, O> {
-    /// A system of replicas is fuzzed as `check_replica` does it.
-    fn assumes_connections(&self) -> bool {
-        self.design.node(0).is_persistent()
-    }
-
-    fn run(&self, scenario: &Scenario, number: u64) -> Outcome<O> {
-        self.carry_out(Plan::run(scenario, number, false), None).0
-    }
-
-    fn trace(&self, scenario: &Scenario, number: u64) -> (Outcome<O>, SpaceTime) {
-        let (outcome, drawn, _) = self.carry_out(Plan::run(scenario, number, true), None);
-        (outcome, drawn)
-    }
-
-    fn follow(&self, schedule: &Schedule, is_drawn: bool) -> (Outcome<O>, SpaceTime, Schedule) {
-        let (outcome, drawn, taken) = self.carry_out(Plan::follow(schedule, is_drawn), None);
-        (outcome, drawn, taken.unwrap_or_else(|| schedule.clone()))
-    }
-}
-
-/// The result of `System::fuzz`. It has the fields and methods of a `ReplicaCheck`, such as `holds`
-/// and `mistakes`, and a counterexample for each mistake.
+/// The result of `System::fuzz`. It has the fields and methods of a `ReplicaCheck`, such as `holds`,
+/// `mistakes` and `never`, and a counterexample for each mistake.
 #[derive(Clone, Debug)]
 pub struct Fuzzed {
     check: ReplicaCheck,
     counterexamples: Vec<Replay>,
+    walks: (usize, usize),
+    checks_progress: bool,
 }
 
 impl Fuzzed {
     pub(super) fn of<O: Service>(design: &Arc<Design>, seed: u64) -> Self {
         let (fuzzer, simulation) = (design.fuzzer.clone().seed(seed), Simulation::<O>::of(design));
-        let (check, schedules) = fuzzer.test(&design.roles.sizes(), &simulation);
-        let replay = |(schedule, mistake): (&Option<Schedule>, &Mistake)| {
-            let mut steps = vec![];
-            if let Some(schedule) = schedule {
-                simulation.carry_out(Plan::follow(schedule, false), Some(&mut steps));
+        let budget = if design.can_walk() { SIMULATED.0 } else { SIMULATED.1 };
+        let tested = fuzzer.test(&design.roles.sizes(), &simulation, budget);
+        let call = |number: usize, random: &mut Rng| Value::new(O::next(number, 0.4, 1, random));
+        let walks = Walks { design, call: &call, crashes: true, shortens: true };
+        Self::completed(tested, &|schedule| simulation.steps(schedule), &walks, seed)
+    }
+
+    /// Adds the counterexamples, the walks, and what has never happened.
+    fn completed(tested: Tested, steps: Steps, walks: &Walks, seed: u64) -> Self {
+        let (Tested { mut check, shown, mut seen, successes }, design) = (tested, walks.design);
+        let mut counterexamples = vec![];
+        for (shown, mistake) in shown.iter().zip(&mut check.mistakes) {
+            let steps = shown.as_ref().map(|it| showing(design, steps, it, &mistake.property));
+            let run = Replay::of(design, &steps.unwrap_or_default());
+            if let Some(broken) = run.broken().filter(|_| run.is_endless()) {
+                mistake.what.clone_from(&broken.what);
             }
-            if mistake.property == FLOODS {
-                steps.truncate(design.roles.nodes() + FLOOD_STEPS);
-            }
-            Replay::of(design, &steps)
-        };
-        let counterexamples = schedules.iter().zip(&check.mistakes).map(replay).collect();
-        Self { check, counterexamples }
+            counterexamples.push(run);
+        }
+        let goes_on = check.mistakes.is_empty() && design.can_walk();
+        let walked = if goes_on { walks.run(seed, WALKED, &|| ()) } else { Walked::default() };
+        let walks = (walked.count, usize::from(walked.found.is_some()));
+        check.mistakes.extend(walked.found.as_ref().and_then(mistake_of));
+        counterexamples.extend(walked.found);
+        seen |= walked.seen;
+        let gaps = design.gaps(seen, &successes);
+        (check.never, check.doubt) = (gaps.never, gaps.doubt.or(check.doubt));
+        Self { check, counterexamples, walks, checks_progress: design.promises_progress() }
     }
 
     /// The run that shows the first mistake, or `None` if none was found.
@@ -93,11 +78,21 @@ impl Fuzzed {
         self.counterexamples.first().cloned()
     }
 
-    /// The run that shows each of the `mistakes`. A run in which a request gets no answer breaks no
-    /// promise when it is replayed, because a replay could always go on. Of a flood of messages it has
-    /// the first 100 steps.
+    /// The run that shows each of the `mistakes`. One that lacks progress ends with a line that says
+    /// how it goes on for ever. Of a flood of messages it has the first 100 steps.
     pub fn counterexamples(&self) -> &[Replay] {
         &self.counterexamples
+    }
+
+    /// The number of walks, and of those with a mistake. A *walk* is a run without time that continues
+    /// from a rare state of an earlier one. Walks follow if the simulated runs show no mistake.
+    pub fn walks(&self) -> (usize, usize) {
+        self.walks
+    }
+
+    /// Whether the system promises any progress, to its clients or by `eventually`, `leads_to` or `at_end`.
+    pub fn checks_progress(&self) -> bool {
+        self.checks_progress
     }
 }
 
@@ -107,4 +102,40 @@ impl Deref for Fuzzed {
     fn deref(&self) -> &ReplicaCheck {
         &self.check
     }
+}
+
+fn mistake_of(run: &Replay) -> Option<Mistake> {
+    let broken = run.broken()?;
+    let (property, what) = (broken.property.to_owned(), broken.what.clone());
+    Some(Mistake { property, what, runs: 1, run: run.diagram().clone(), logs: vec![] })
+}
+
+/// The steps that show how a promise is broken.
+fn showing(design: &Design, steps: Steps, shown: &Shown, promise: &str) -> Vec<Step> {
+    let mut all = steps(&shown.schedule);
+    if promise == FLOODS {
+        all.truncate(design.roles.nodes() + FLOOD_STEPS);
+    }
+    let Some(Lack { requests, calm, loses }) = &shown.lack else { return all };
+    let is_late = |step: &Step| match &step.action {
+        Action::Request { request, .. } => {
+            promise != EVERY_CALL && requests.contains(&request.number())
+        }
+        _ => false,
+    };
+    let requests = all.iter().filter(|it| is_late(it)).cloned().collect();
+    all.truncate(REPLAYED);
+    let starved = Starved { design, promise, loses: *loses, requests };
+    let first = all.iter().position(is_late).unwrap_or(all.len());
+    let calm = steps(&shown.schedule.until(*calm)).len().min(first);
+    // A request may fail only among others, or only before the nodes have settled.
+    let among_others = || {
+        let after =
+            all[first..].iter().take_while(|it| !matches!(it.action, Action::Restart { .. }));
+        let marked =
+            [&all[..first], &[Step::new(0, Action::Calm)], &after.cloned().collect::<Vec<_>>()];
+        Starved { requests: vec![], ..starved }.shortest_after(&marked.concat(), first + 1)
+    };
+    let found = starved.shortest(&all[..calm]).or_else(|| starved.shortest(&all[..first]));
+    found.or_else(among_others).unwrap_or(all)
 }

@@ -4,8 +4,9 @@ use super::disk::Change;
 use super::roles::Roles;
 use super::surroundings::Surroundings;
 use super::value::Value;
-use crate::cluster::Request;
+use crate::cluster::{Request, Seen};
 use std::collections::VecDeque;
+use std::panic::Location;
 
 /// The most that the handlers of one step may do.
 const MOST: usize = 100_000;
@@ -38,12 +39,29 @@ pub(super) struct Timer {
     pub value: Value,
     /// The time on the node's monotonic clock at which it is due.
     pub deadline: f64,
+    /// The time and the step of a run without time in which it was set, and the place in the code.
+    pub set_at: f64,
+    pub set_in: usize,
+    pub site: &'static Location<'static>,
+    /// Its shortest and its longest delay.
+    pub delays: (f64, f64),
+    /// Whether the network has been empty since it was set. A timer that waits for messages fires only then.
+    pub is_ripe: bool,
 }
 
 impl Timer {
     /// Equal timers have the same name. It is never that of the simulator's sync.
     pub fn name_of(value: &Value) -> u64 {
         value.fingerprint() >> 1
+    }
+
+    /// The time at which it is due if its delay is the longest.
+    pub fn latest(&self) -> f64 {
+        self.set_at + self.delays.1
+    }
+
+    pub fn is_random(&self) -> bool {
+        self.delays.0 < self.delays.1
     }
 }
 
@@ -114,7 +132,17 @@ impl Io<'_> {
         if replaces {
             self.timers.retain(|timer| timer.name != name);
         }
-        self.timers.push(Timer { name, value, deadline: self.around.now + delay });
+        self.around.seen.set |= Seen::kind(value.variant());
+        self.timers.push(Timer {
+            name,
+            value,
+            deadline: self.around.now + delay,
+            set_at: self.around.now,
+            set_in: self.around.step,
+            site: Location::caller(),
+            delays: (least, most),
+            is_ripe: false,
+        });
         self.outputs.push(Output::Timer(name, delay));
     }
 

@@ -49,6 +49,20 @@ impl Ledger {
         })
     }
 
+    /// The calls so far, each with whether it has got a reply.
+    pub fn calls(&self) -> impl Iterator<Item = (&Value, bool)> {
+        self.entries.iter().enumerate().filter_map(|(at, (client, entry))| {
+            let Entry::Invoked(_, _, call) = entry else { return None };
+            let end = self.entries[at + 1..].iter().find(|(other, _)| other == client);
+            Some((call, matches!(end, Some((_, Entry::Returned(_))))))
+        })
+    }
+
+    /// The number of clients that wait.
+    pub fn waiting(&self) -> usize {
+        self.waiting.len()
+    }
+
     /// The client and the request that come next at a node, of the `serving` nodes that have clients. Both depend only
     /// on what has happened at that node, so requests at different nodes commute.
     pub fn next_at(&self, node: usize, serving: usize) -> (usize, Request) {

@@ -1,7 +1,8 @@
 //! Reads the lines of a schedule.
 
-use super::step::{Action, Given, Step};
-use super::world::{Fate, Letter, World};
+use super::links::{Fate, Letter};
+use super::step::{Action, CALM, Ending, Given, LATE, LOOP, REST, SHORT_LOOP, Step};
+use super::world::World;
 use crate::cluster::Request;
 
 impl World<'_> {
@@ -9,10 +10,8 @@ impl World<'_> {
     /// describes no step in any state.
     pub fn parse(&self, line: &str) -> Result<Option<Step>, String> {
         let (text, given) = Given::split(line);
-        if let Some(time) = text.strip_suffix(" ms pass") {
-            let time = time.parse().ok().filter(|time| (0.0..f64::INFINITY).contains(time));
-            let time = time.ok_or("the time must be a number of at least 0")?;
-            return Ok(Some(Step::new(0, Action::Wait(time))));
+        if let Some(action) = of_no_node(text)? {
+            return Ok(Some(Step::new(0, action)));
         }
         let (node, rest) = self.node_at(text, " ")?;
         let action = match rest.split_whitespace().collect::<Vec<_>>()[..] {
@@ -95,8 +94,7 @@ impl World<'_> {
         sync.map(|node| Step::new(*node, Action::Sync)).or_else(|| {
             let is_within = |it: &&Letter| group.contains(&it.from) && group.contains(&it.to);
             let mut letters = self.letters.iter().filter(is_within);
-            let it = letters.find(|it| it.fate == Fate::InFlight && self.nodes[it.to].is_up)?;
-            Some(Step::new(it.to, Action::Receive { from: it.from, message: it.message.clone() }))
+            letters.find(|it| it.is_in_flight() && self.nodes[it.to].is_up).map(Step::receiving)
         })
     }
 
@@ -121,6 +119,23 @@ impl World<'_> {
         })?;
         Ok(Action::Request { client, request, call })
     }
+}
+
+/// The action of a line that is about the whole system, or `None` for another line.
+fn of_no_node(text: &str) -> Result<Option<Action>, String> {
+    if let Some(time) = text.strip_suffix(" ms pass") {
+        let time = time.parse().ok().filter(|time| (0.0..f64::INFINITY).contains(time));
+        return Ok(Some(Action::Wait(time.ok_or("the time must be a number of at least 0")?)));
+    }
+    let length = text.strip_prefix(LOOP.0).and_then(|rest| rest.strip_suffix(LOOP.1));
+    Ok(Some(match (text, length) {
+        (_, Some(length)) => Action::End(Ending::Loop(number(length)?)),
+        (SHORT_LOOP, _) => Action::End(Ending::Loop(1)),
+        (REST, _) => Action::End(Ending::Rest),
+        (LATE, _) => Action::End(Ending::Late),
+        (CALM, _) => Action::Calm,
+        _ => return Ok(None),
+    }))
 }
 
 const FORMS: &str = "after its name a node “gets request 0 from client 0: …”, “receives from node 1: …”, “misses from \

@@ -2,26 +2,35 @@
 //! promises into a [`System`]. That one text can be simulated, fuzzed, model checked, played by hand
 //! and run in real processes.
 
+mod account;
 mod design;
 mod disk;
 mod drawing;
+mod ending;
 mod examined;
 mod fuzzed;
+mod gaps;
 mod independence;
 mod interface;
 mod io;
 mod ledger;
 mod lines;
+mod links;
 mod moves;
 mod no_clients;
 mod node;
 mod object;
 mod observer;
+mod pledge;
 mod program;
+mod promises;
 mod replay;
 mod roles;
 mod search;
+mod shorten;
 mod simulated;
+mod simulation;
+mod starved;
 mod states;
 mod step;
 mod surroundings;
@@ -29,6 +38,7 @@ mod system;
 mod transactions;
 mod usage;
 mod value;
+mod walk;
 mod world;
 
 pub use fuzzed::Fuzzed;
@@ -43,7 +53,9 @@ pub use system::System;
 pub use transactions::{Committed, Transaction, TransactionSpec};
 pub use value::Payload;
 
-pub(crate) use fuzzed::Simulation;
+pub(crate) use examined::Walking;
+pub(crate) use pledge::EVERY_CALL;
+pub(crate) use simulation::Simulation;
 pub(crate) use usage::Usage;
 
 /// What a program needs to run nodes outside a simulation, as `Processes` does.

@@ -1,7 +1,8 @@
 //! The steps that are possible in a run without time, and their lines in a schedule.
 
+use super::links::Fate;
 use super::step::{Action, Given, Step};
-use super::world::{Fate, World};
+use super::world::World;
 use crate::cluster::caught;
 use pillars_core::watchdog::watched;
 use std::collections::BTreeSet;
@@ -89,7 +90,8 @@ impl World<'_> {
             }
         }
         for (at, timer) in state.timers.iter().enumerate() {
-            if state.timers[..at].iter().all(|other| other.name != timer.name) {
+            let may_fire = timer.is_ripe || !self.design.fuzzer.timers_wait();
+            if may_fire && state.timers[..at].iter().all(|other| other.name != timer.name) {
                 all.push((StepKind::Timer, Action::Timer(timer.value.clone())));
             }
         }

@@ -7,7 +7,7 @@ use super::program::{Cause, Program};
 use super::roles::Roles;
 use super::surroundings::Surroundings;
 use super::value::Value;
-use crate::cluster::Request;
+use crate::cluster::{Request, Seen};
 use crate::encoding::Data;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -76,6 +76,10 @@ impl Node {
         }
     }
 
+    pub(super) const fn number(&self) -> usize {
+        self.number
+    }
+
     /// Handles an event, and appends to `outputs` what leaves the node.
     pub fn handle(&mut self, event: &Event, around: &mut Surroundings, outputs: &mut Vec<Output>) {
         self.run(event, around, outputs);
@@ -88,10 +92,15 @@ impl Node {
         let cause = match event {
             Event::Start => self.starts(),
             Event::Request(request, call) => Cause::Request(*request, call),
-            Event::Message(from, message) => Cause::Message(*from, message),
+            Event::Message(from, message) => {
+                around.seen.has_arrived = true;
+                around.seen.handled |= Seen::kind(message.variant());
+                Cause::Message(*from, message)
+            }
             Event::Timer(name) => {
                 let Some(at) = self.earliest(*name) else { return };
                 timer = self.timers.remove(at).value;
+                around.seen.fired |= Seen::kind(timer.variant());
                 Cause::Timer(&timer)
             }
             Event::Synced => {
@@ -113,6 +122,7 @@ impl Node {
         self.program.handle(cause, io.again());
         io.records = None;
         while let Some(message) = io.own.pop_front() {
+            io.around.seen.handled |= Seen::kind(message.variant());
             self.program.handle(Cause::Message(self.number, &message), io.again());
         }
     }
@@ -161,6 +171,11 @@ impl Node {
         timers.min_by(|a, b| a.1.total_cmp(&b.1))
     }
 
+    /// Lets time pass, so that timers which wait for messages may fire.
+    pub(super) fn ripen(&mut self) {
+        self.timers.iter_mut().for_each(|timer| timer.is_ripe = true);
+    }
+
     /// Crashes the node, which loses up to this many of its unsynced writes.
     pub(super) fn crash(&mut self, loses: usize) {
         (self.is_up, self.is_syncing) = (false, false);
@@ -181,7 +196,9 @@ impl Node {
         let mut timers: Vec<u64> = self.timers.iter().map(|timer| timer.name).collect();
         timers.sort_unstable();
         timers.write(out);
-        self.program.encode(out);
+        if self.is_up || self.is_persistent() {
+            self.program.encode(out);
+        }
     }
 
     /// The changes since the last sync.

@@ -4,7 +4,7 @@ use super::interface::Service;
 use super::ledger::{Entry, Ledger};
 use super::value::Value;
 use crate::consistency::History;
-use crate::fuzz::Consistency;
+use crate::fuzz::{Consistency, Undecided};
 use pillars_core::sim::Rng;
 use std::marker::PhantomData;
 
@@ -18,6 +18,9 @@ pub(super) trait Object: Send + Sync {
     fn calls(&self, number: usize) -> Vec<Value>;
 
     fn violation(&self, consistency: Consistency, ledger: &Ledger) -> Option<String>;
+
+    /// Whether a history is consistent so far, if a short check can tell.
+    fn admits(&self, consistency: Consistency, ledger: &Ledger) -> Result<bool, Undecided>;
 }
 
 pub(super) struct Typed<O>(pub PhantomData<fn() -> O>);
@@ -65,16 +68,24 @@ impl<O: Service> Object for Typed<O> {
     }
 
     fn violation(&self, consistency: Consistency, ledger: &Ledger) -> Option<String> {
-        let mut history = History::new();
-        for (at, (client, entry)) in ledger.entries.iter().enumerate() {
-            let at = at as f64;
-            match entry {
-                Entry::Invoked(_, _, call) => history.invoke(*client, call.expect(), at),
-                Entry::Returned(reply) => history.returns(*client, reply.expect(), at),
-                Entry::Failed => history.fails(*client, at),
-                Entry::TimedOut => history.times_out(*client, at),
-            };
-        }
-        consistency.violation::<O>(&history)
+        consistency.violation::<O>(&history::<O>(ledger))
     }
+
+    fn admits(&self, consistency: Consistency, ledger: &Ledger) -> Result<bool, Undecided> {
+        consistency.admits::<O>(&history::<O>(ledger))
+    }
+}
+
+fn history<O: Service>(ledger: &Ledger) -> History<O::Call, O::Reply> {
+    let mut history = History::new();
+    for (at, (client, entry)) in ledger.entries.iter().enumerate() {
+        let at = at as f64;
+        match entry {
+            Entry::Invoked(_, _, call) => history.invoke(*client, call.expect(), at),
+            Entry::Returned(reply) => history.returns(*client, reply.expect(), at),
+            Entry::Failed => history.fails(*client, at),
+            Entry::TimedOut => history.times_out(*client, at),
+        };
+    }
+    history
 }

@@ -7,10 +7,11 @@ use super::ledger::{Entry, Ledger};
 use super::moves::NextStep;
 use super::node::Node;
 use super::states::States;
-use super::step::Step;
+use super::step::{Action, Ending, Step};
 use super::world::World;
 use crate::cluster::{Broken, SpaceTime};
 use std::fmt;
+use std::ops::Range;
 use std::sync::Arc;
 
 /// The most steps that one line “all messages arrive” stands for.
@@ -29,6 +30,8 @@ const MOST: usize = 2_000;
 /// | `node 0 crashes`, `node 0 crashes and loses 1 unsynced write`, `node 0 restarts` | faults |
 /// | `all messages arrive`, `all messages arrive among node 0, node 2` | messages arrive in order and syncs complete, until none is left |
 /// | `10 ms pass` | clocks advance; they also do when a timer fires |
+/// | `the faults are over` | no fault may follow, and later requests must succeed |
+/// | `nothing more happens`, `the last 4 steps repeat for ever`, `the run goes on without faults` | the run goes on for ever in this way, which breaks a promise of progress that is still owed |
 ///
 /// The first words of a message are enough, such as its name; they stand for the oldest such message.
 /// A line may end with what its handler chooses and reads from clocks, as in
@@ -43,6 +46,8 @@ pub struct Replay {
     pub(super) ledger: Ledger,
     broken: Option<Broken>,
     stopped: Option<String>,
+    /// A step in which a timer has not waited for a message, against the system's assumption.
+    haste: Option<usize>,
     drawn: SpaceTime,
 }
 
@@ -121,7 +126,7 @@ impl Replay {
                 break;
             }
         }
-        let World { nodes, ledger, steps, breach, drawing, .. } = world;
+        let World { nodes, ledger, steps, breach, drawing, latest, .. } = world;
         let lines = taken.into_iter().zip(&steps).map(|(line, step)| line + &step.given.text());
         let step = steps.len().saturating_sub(nodes.len()) as u64;
         Self {
@@ -132,6 +137,7 @@ impl Replay {
             ledger,
             broken: breach.map(|(property, what)| Broken { property, what, at: step as f64, step }),
             stopped,
+            haste: latest.haste,
             drawn: drawing.map(|it| it.finish()).unwrap_or_default(),
         }
     }
@@ -155,6 +161,19 @@ impl Replay {
     /// The lines of the steps that were taken.
     pub fn steps(&self) -> &[String] {
         &self.lines[self.nodes.len().min(self.lines.len())..]
+    }
+
+    /// Whether the last line says how the run goes on for ever, as that of a run without progress does.
+    pub fn is_endless(&self) -> bool {
+        self.steps.last().is_some_and(|step| matches!(step.action, Action::End(_)))
+    }
+
+    /// The steps that repeat for ever, as indices into [`steps`](Replay::steps), if the run ends in a
+    /// loop. The steps before them are its *stem*.
+    pub fn cycle(&self) -> Option<Range<usize>> {
+        let Action::End(Ending::Loop(length)) = self.steps.last()?.action else { return None };
+        let end = self.steps().len() - 1;
+        Some(end - length..end)
     }
 
     /// The schedule as text, for `System::replay`.
@@ -244,13 +263,23 @@ impl Replay {
 
     /// The result in a sentence or two.
     pub fn verdict(&self) -> String {
-        let steps = self.steps().len();
-        match (&self.broken, &self.stopped) {
+        let who = match self.is_endless() {
+            true => "The run".to_owned(),
+            false => format!("Step {}", self.steps().len()),
+        };
+        let verdict = match (&self.broken, &self.stopped) {
             (Some(Broken { property, what, .. }), _) => {
-                format!("Step {steps} breaks the promise “{property}”: {what}.")
+                format!("{who} breaks the promise “{property}”: {what}.")
             }
             (None, Some(why)) => format!("The schedule stops with no promise broken: {why}."),
             (None, None) => "No promise is broken.".to_owned(),
+        };
+        match self.haste {
+            Some(step) => format!(
+                "{verdict} By step {step} a timer has overtaken a message, although the system \
+                 assumes that timers wait."
+            ),
+            None => verdict,
         }
     }
 }

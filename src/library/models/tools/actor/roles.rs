@@ -28,6 +28,13 @@ impl Roles {
         self.0.iter().map(|(_, nodes)| nodes.len()).collect()
     }
 
+    /// Whether more than half of the nodes of each role are up.
+    pub fn have_majorities(&self, is_up: impl Fn(usize) -> bool) -> bool {
+        self.0
+            .iter()
+            .all(|(_, nodes)| 2 * nodes.clone().filter(|it| is_up(*it)).count() > nodes.len())
+    }
+
     /// The name of a node: "shard 2" for node 2, or "coordinator" if it is the only one of its role.
     pub fn name(&self, node: usize) -> String {
         match &self.0[self.of(node)] {

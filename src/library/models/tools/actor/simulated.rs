@@ -1,5 +1,6 @@
 //! The adapter through which the simulator runs the nodes of a system.
 
+use super::account::Account;
 use super::design::{Design, Monitor};
 use super::interface::Service;
 use super::io::Output;
@@ -11,7 +12,7 @@ use super::surroundings::Surroundings;
 use super::value::Value;
 use crate::cluster::{
     Calls, Clients, Ended, Input, LogEntry, Logs, Messages, Nodes, Plan, Request, SYNC, Setting,
-    Turn, carry_out,
+    Timers, Turn, Watched, carry_out,
 };
 use pillars_core::sim::Rng;
 
@@ -43,6 +44,7 @@ struct Simulated<'a> {
     around: Surroundings,
     outputs: Vec<Output>,
     monitor: Option<Monitor>,
+    account: Account<'a>,
     started: usize,
     answered: usize,
     /// The steps so far, if they are recorded.
@@ -68,6 +70,7 @@ pub(super) fn simulate<'a>(
         around: Surroundings::default(),
         outputs: vec![],
         monitor: design.monitor.as_ref().map(|make| make()),
+        account: Account::new(design, plan.scenario.measures_timers),
         started: 0,
         answered: 0,
         steps,
@@ -165,6 +168,7 @@ impl Nodes for Simulated<'_> {
             if let Some(observer) = &mut self.observer {
                 observer.after(node, &self.nodes[node], around, &self.outputs);
             }
+            self.account.steps((node, &self.nodes[node]), &event, &self.outputs, around, turn.time);
             if let Some(random) = around.random.take() {
                 turn.random = random;
             }
@@ -186,10 +190,11 @@ impl Nodes for Simulated<'_> {
         turn.is_syncing = self.nodes[node].is_syncing;
     }
 
-    fn crash(&mut self, node: usize, random: &mut Rng) {
+    fn crash(&mut self, node: usize, random: &mut Rng, time: f64) {
         if !self.nodes[node].is_up {
             return;
         }
+        self.account.crashes(node, time);
         // Half of the crashes lose all unsynced writes.
         let unsynced = self.nodes[node].disk.unsynced.len();
         let loses = match unsynced {
@@ -223,14 +228,23 @@ impl Nodes for Simulated<'_> {
 
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)> {
         let own = self.monitor.as_mut().and_then(|monitor| monitor(node, &self.nodes));
-        if own.is_some() || self.design.invariants.is_empty() || self.started < self.nodes.len() {
+        let has_conditions = !self.design.invariants.is_empty() || !self.design.pledges.is_empty();
+        if own.is_some() || !has_conditions || self.started < self.nodes.len() {
             return own;
         }
         let states = States { nodes: self.nodes.iter().collect(), answered: self.answered };
+        self.account.sees(&states);
         self.design.broken_invariant(&states)
     }
 
     fn clients(&mut self) -> &mut dyn Clients {
         self.requests
+    }
+
+    /// The timers of replicas are measured by the simulator.
+    fn watched(&mut self, timers: Timers) -> Watched {
+        let states = States { nodes: self.nodes.iter().collect(), answered: self.answered };
+        let watched = self.account.closed(&states, self.around.seen);
+        if self.nodes[0].is_persistent() { Watched { timers, ..watched } } else { watched }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::design::Design;
 use super::io::Timer;
+use super::links::Letter;
 use super::node::Event;
 use super::surroundings::Surroundings;
 use super::value::Value;
@@ -36,7 +37,29 @@ pub(super) enum Action {
     },
     /// The clocks of all nodes advance by this many milliseconds.
     Wait(f64),
+    /// The faults are over. Later requests must succeed.
+    Calm,
+    /// The run goes on for ever in this way.
+    End(Ending),
 }
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Ending {
+    /// No step is possible but a fault or a request.
+    Rest,
+    /// So many of the last steps repeat.
+    Loop(usize),
+    /// Steps without faults go on, and do not repeat.
+    Late,
+}
+
+pub(super) const CALM: &str = "the faults are over";
+pub(super) const REST: &str = "nothing more happens";
+pub(super) const LATE: &str = "the run goes on without faults";
+pub(super) const SHORT_LOOP: &str = "the last step repeats for ever";
+
+/// What stands before and after the length of a loop.
+pub(super) const LOOP: (&str, &str) = ("the last ", " steps repeat for ever");
 
 /// The choices and the readings of clocks that a step is given.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -58,12 +81,31 @@ impl Step {
         Self { node, action, given: Given::default() }
     }
 
+    /// The step in which a message arrives.
+    pub fn receiving(letter: &Letter) -> Self {
+        Self::new(letter.to, Action::Receive { from: letter.from, message: letter.message.clone() })
+    }
+
+    /// The step in which a message is lost.
+    pub fn losing(letter: &Letter) -> Self {
+        Self::new(letter.to, Action::Lose { from: letter.from, message: letter.message.clone() })
+    }
+
     pub const fn is_start(&self) -> bool {
         matches!(self.action, Action::Start)
     }
 
     pub const fn has_message(&self) -> bool {
         matches!(self.action, Action::Receive { .. } | Action::Lose { .. })
+    }
+
+    /// The sender, the receiver and the fingerprint of the step's message, if it has one.
+    pub fn letter(&self) -> Option<(usize, usize, u64)> {
+        let (Action::Receive { from, message } | Action::Lose { from, message }) = &self.action
+        else {
+            return None;
+        };
+        Some((*from, self.node, message.fingerprint()))
     }
 
     /// What the node is given, or `None` if the step happens outside it.
@@ -75,6 +117,7 @@ impl Step {
             Action::Timer(timer) => Event::Timer(Timer::name_of(timer)),
             Action::Sync => Event::Synced,
             Action::Lose { .. } | Action::Crash { .. } | Action::Wait(_) => return None,
+            Action::Calm | Action::End(_) => return None,
         })
     }
 
@@ -102,6 +145,11 @@ impl Step {
             Action::Restart { lost_disk: false } => format!("{node} restarts"),
             Action::Restart { lost_disk: true } => format!("{node} restarts with an empty disk"),
             Action::Wait(time) => format!("{time} ms pass"),
+            Action::Calm => CALM.to_owned(),
+            Action::End(Ending::Rest) => REST.to_owned(),
+            Action::End(Ending::Loop(1)) => SHORT_LOOP.to_owned(),
+            Action::End(Ending::Loop(length)) => format!("{}{length}{}", LOOP.0, LOOP.1),
+            Action::End(Ending::Late) => LATE.to_owned(),
         };
         text.replace('\n', " ").trim_end().to_owned()
     }

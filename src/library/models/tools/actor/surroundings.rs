@@ -1,5 +1,6 @@
 //! What a handler can learn besides its event: clocks and random choices.
 
+use crate::cluster::Seen;
 use pillars_core::sim::Rng;
 
 /// The clocks and the source of choices for one step of a node. It records what the step has used,
@@ -20,6 +21,10 @@ pub struct Surroundings {
     pub(super) chosen: Vec<(usize, usize)>,
     pub(super) has_read_now: bool,
     pub(super) has_read_wall: bool,
+    /// The number of the step, in a run without time.
+    pub(super) step: usize,
+    /// The kinds of message and timer of all steps with these surroundings.
+    pub(super) seen: Seen,
 }
 
 /// The number of seeds among which that of a replica's step is drawn.

@@ -1,18 +1,20 @@
 //! A system: nodes in their roles, their promises, and the things that can be done with them.
 
 use super::design::{Design, Monitor};
-use super::fuzzed::{Fuzzed, Simulation};
+use super::fuzzed::Fuzzed;
 use super::interface::{Actor, Service};
 use super::node::{Make, Node};
 use super::object::Typed;
+use super::pledge::Pledges;
 use super::program::{Acting, DataReplica, Replicating};
 use super::replay::Replay;
 use super::roles::NODE;
 use super::search::{ModelCheck, StateSearch};
-use super::states::States;
+use super::simulation::Simulation;
 use super::value::{Value, short};
 use crate::cluster::{Outcome, Protocol, Scenario, ScenarioResults, SpaceTime};
-use crate::fuzz::{Consistency, FaultKind, Fuzzer, Liveness};
+use crate::encoding::Data;
+use crate::fuzz::{Consistency, Fuzzer};
 use pillars_core::checks::within;
 use pillars_core::sim::{Trials, replicate};
 use std::any::{TypeId, type_name};
@@ -35,7 +37,18 @@ const MOST: usize = 1000;
 /// | `run` | starts a real process for each node |
 ///
 /// By default a system promises linearizable answers, and that it answers while a minority of each
-/// role is down, under faults of every kind.
+/// role is down, under faults of every kind. It can promise more:
+///
+/// | method | promise |
+/// |---|---|
+/// | [`invariant`](System::invariant) | a condition holds after every step |
+/// | [`sometimes`](System::sometimes) | a condition holds in some run |
+/// | [`eventually`](System::eventually), [`leads_to`](System::leads_to) | a condition comes to hold in every run |
+/// | [`at_end`](System::at_end) | a condition holds when nothing more can happen |
+/// | [`answers_every_call`](System::answers_every_call) | calls in flight complete |
+///
+/// [`without`](System::without) rules out a kind of fault, and [`liveness`](System::liveness) says
+/// under which faults progress is due.
 ///
 /// ```
 /// # use pillars_tools::data;
@@ -106,8 +119,12 @@ impl<O: Service> System<O> {
             roles: Arc::default(),
             makes: vec![],
             message: None,
+            variants: &[],
             object: Arc::new(Typed::<O>(PhantomData)),
             invariants: vec![],
+            pledges: Pledges::default(),
+            answers_every_call: false,
+            states_liveness: false,
             monitor: None,
             menu: None,
             fuzzer: Fuzzer::new().consistency(strongest),
@@ -167,48 +184,11 @@ impl<O: Service> System<O> {
     }
 
     #[track_caller]
-    fn with_role<Message: 'static>(mut self, name: &str, nodes: usize, make: Make) -> Self {
+    fn with_role<Message: Data + 'static>(mut self, name: &str, nodes: usize, make: Make) -> Self {
         let message = (TypeId::of::<Message>(), type_name::<Message>());
-        add_role(Arc::make_mut(&mut self.design), name, nodes, make, message);
-        self
-    }
-
-    /// Promises that a condition on the nodes' states holds after every step.
-    pub fn invariant(
-        mut self,
-        name: &'static str,
-        holds: impl Fn(&States) -> bool + Send + Sync + 'static,
-    ) -> Self {
-        Arc::make_mut(&mut self.design).invariants.push((name, Arc::new(holds)));
-        self
-    }
-
-    /// Sets the consistency model of the clients' history (default: linearizability, which for
-    /// transactions is strict serializability).
-    ///
-    /// # Panics
-    /// If the model is not defined for the object.
-    #[track_caller]
-    pub fn consistency(self, consistency: Consistency) -> Self {
-        consistency.must_apply::<O>();
-        self.with_fuzzer(|fuzzer| fuzzer.consistency(consistency))
-    }
-
-    /// Sets under which faults requests must be answered (default: even while a minority of each
-    /// role is down). Only the fuzzer checks it.
-    pub fn liveness(self, liveness: Liveness) -> Self {
-        self.with_fuzzer(|fuzzer| fuzzer.liveness(liveness))
-    }
-
-    /// Assumes that faults of this kind do not happen. The fuzzer, the model checker and a replay
-    /// then leave them out. A protocol without a disk usually needs `FaultKind::Restart` here.
-    pub fn without(self, kind: FaultKind) -> Self {
-        self.with_fuzzer(|fuzzer| fuzzer.without(kind))
-    }
-
-    fn with_fuzzer(mut self, change: impl FnOnce(Fuzzer) -> Fuzzer) -> Self {
         let design = Arc::make_mut(&mut self.design);
-        design.fuzzer = change(design.fuzzer.clone());
+        add_role(design, name, nodes, make, message);
+        design.variants = Message::VARIANTS;
         self
     }
 
@@ -222,7 +202,8 @@ impl<O: Service> System<O> {
     }
 
     /// Simulates a scenario `trials.replications` times, with the seed of `trials`, and measures the
-    /// runs. A run ends when it breaks an invariant.
+    /// runs. A run ends when it breaks an invariant. It has the scenario's faults, even those that the
+    /// system rules out, but its links are FIFO if the system's are.
     ///
     /// # Panics
     /// If the scenario has another number of nodes, or if a handler panics.
@@ -264,11 +245,11 @@ impl<O: Service> System<O> {
             "{place}: the scenario has {nodes} nodes, but the system has {0}; use Scenario::nodes({0})",
             roles.nodes()
         );
-        scenario.clone().roles(roles.sizes())
+        scenario.clone().roles(roles.sizes()).ordered(self.design.fuzzer.is_ordered())
     }
 
     /// Searches hundreds of runs with random faults for broken promises, and shrinks a run for each.
-    /// The same seed gives the same report.
+    /// Runs and faults last in proportion to the protocol's timers. The same seed gives the same report.
     #[track_caller]
     #[inline(never)]
     pub fn fuzz(&self, seed: u64) -> Fuzzed {
@@ -276,7 +257,8 @@ impl<O: Service> System<O> {
     }
 
     /// Tries every interleaving of a few requests, crashes and timeouts, and raises these bounds for
-    /// as long as a few seconds allow. The result says what was covered. To choose the bounds, use
+    /// as long as a million states allow. Then it looks for deadlocks, and for loops without progress.
+    /// The result says what was covered, and what never happened. To choose the bounds, use
     /// [`System::search`].
     ///
     /// # Panics

@@ -1,46 +1,44 @@
-//! A run without time, in which somebody else chooses each step: a reader, a schedule or the model checker.
+//! A run without time, in which somebody else chooses each step: a reader, a schedule or a checker.
 
 use super::design::{Breach, Design, Monitor};
 use super::drawing::Drawing;
 use super::io::{Output, Timer};
 use super::ledger::Ledger;
+use super::links::{Fate, Letter, arriving, in_flight};
 use super::node::{Event, Node};
+use super::pledge::Dues;
 use super::states::States;
 use super::step::{Action, Given, Step};
 use super::surroundings::Surroundings;
 use super::value::Value;
-use crate::cluster::{Auditor, Indexes, LogEntry, Logs, REPLACED, caught};
+use crate::cluster::{Auditor, Indexes, LogEntry, Logs, REPLACED, Request, Seen, caught};
 use crate::fuzz::FaultKind;
+use pillars_core::sim::Rng;
 use pillars_core::watchdog::{Watch, watched};
-use std::cell::OnceCell;
 
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum Fate {
-    InFlight,
-    Received,
-    Lost,
+/// A call that must be answered, or one that was made after the faults were over.
+#[derive(Clone)]
+pub(super) struct Call {
+    pub request: Request,
+    pub client: usize,
+    pub node: usize,
+    pub call: Value,
+    pub is_new: bool,
+    /// Its reply, or `Some(None)` if it was refused.
+    pub answer: Option<Option<Value>>,
 }
 
-/// A message that has been sent.
-pub(super) struct Letter {
-    pub from: usize,
-    pub to: usize,
-    pub message: Value,
-    pub fingerprint: u64,
-    pub fate: Fate,
-    text: OnceCell<String>,
-}
-
-impl Letter {
-    fn new(from: usize, to: usize, message: &Value) -> Self {
-        let (message, fingerprint) = (message.clone(), message.fingerprint());
-        Self { from, to, message, fingerprint, fate: Fate::InFlight, text: OnceCell::new() }
-    }
-
-    /// The text of the message in a schedule.
-    pub fn text(&self) -> &str {
-        self.text.get_or_init(|| self.message.line())
-    }
+/// The numbers of the latest steps of some kinds.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Latest {
+    /// A loss, a repetition or a crash.
+    pub fault: Option<usize>,
+    /// A fault, or another step that the nodes do not bring about themselves.
+    pub interference: usize,
+    /// A random choice, or a timer with a random delay.
+    pub chance: usize,
+    /// A timer that has not waited for a message, although the system assumes that timers do.
+    pub haste: Option<usize>,
 }
 
 pub(super) struct World<'a> {
@@ -50,40 +48,56 @@ pub(super) struct World<'a> {
     pub ledger: Ledger,
     /// The steps that have happened, beginning with the start of each node.
     pub steps: Vec<Step>,
+    /// The number of the latest step. The starts come before step 1.
+    pub number: usize,
     /// The first broken promise. No step is possible after it.
     pub breach: Option<Breach>,
     pub drawing: Option<Drawing>,
     /// The time, which advances when a timer fires, and the latest reading of each node's clock.
-    time: f64,
+    pub time: f64,
     clocks: Vec<f64>,
     pub has_read_clock: bool,
+    /// The source of the choices that a step is not given, and of random delays. Without it, the least are taken.
+    pub random: Option<Rng>,
     monitor: Option<Monitor>,
     auditor: Auditor,
-    /// Whether promises are checked after each step.
-    pub is_judged: bool,
+    pub dues: Dues<usize>,
+    pub calls: Vec<Call>,
+    pub are_faults_over: bool,
+    pub latest: Latest,
+    pub seen: Seen,
+    /// Whether the nodes' states, and whether the clients' history, are checked after each step.
+    pub judges_states: bool,
+    pub judges_history: bool,
     _watch: Watch,
 }
 
 impl<'a> World<'a> {
     pub fn unstarted(design: &'a Design, is_drawn: bool) -> Self {
-        let nodes = design.nodes();
         // A replica may discard entries without saying so.
-        let indexes =
-            if nodes[0].is_persistent() { Indexes::UntilCompaction } else { Indexes::Exact };
+        let indexes = if design.has_replicas() { Indexes::UntilCompaction } else { Indexes::Exact };
         Self {
             design,
-            nodes,
+            nodes: design.nodes(),
             auditor: Auditor::new(&design.roles.sizes(), indexes, usize::MAX),
             letters: vec![],
             ledger: Ledger::default(),
             steps: vec![],
+            number: 0,
             breach: None,
             drawing: is_drawn.then(|| Drawing::new(&design.roles)),
             time: 0.0,
             clocks: vec![f64::NEG_INFINITY; design.roles.nodes()],
             has_read_clock: false,
+            random: None,
             monitor: design.monitor.as_ref().map(|make| make()),
-            is_judged: true,
+            dues: Dues::new(&design.pledges),
+            calls: vec![],
+            are_faults_over: false,
+            latest: Latest::default(),
+            seen: Seen::default(),
+            judges_states: true,
+            judges_history: true,
             _watch: Watch::begin(),
         }
     }
@@ -107,32 +121,71 @@ impl<'a> World<'a> {
         world
     }
 
+    /// A copy that lists only the steps from here on, and does not check a replica's own properties.
+    pub fn fork(&self) -> Self {
+        Self {
+            nodes: self.nodes.clone(),
+            letters: self.letters.clone(),
+            ledger: self.ledger.clone(),
+            steps: vec![],
+            breach: self.breach.clone(),
+            drawing: None,
+            clocks: self.clocks.clone(),
+            random: self.random.clone(),
+            monitor: None,
+            auditor: self.auditor.clone(),
+            dues: self.dues.clone(),
+            calls: self.calls.clone(),
+            _watch: Watch::begin(),
+            ..*self
+        }
+    }
+
     pub fn states(&self) -> States<'_> {
         States { nodes: self.nodes.iter().collect(), answered: self.ledger.answered }
     }
 
+    /// The messages that are in flight to nodes that are up, the oldest first.
+    pub fn deliverable(&self) -> impl Iterator<Item = &Letter> {
+        self.letters.iter().filter(|it| it.is_in_flight() && self.nodes[it.to].is_up)
+    }
+
+    /// Whether no message can arrive and no sync is in progress, so that time passes.
+    pub fn is_quiet(&self) -> bool {
+        self.nodes.iter().all(|node| !node.is_syncing) && self.deliverable().next().is_none()
+    }
+
     /// Takes a step. Returns whether it was possible.
     pub fn take(&mut self, step: &Step) -> bool {
-        if !self.allows(step) {
+        let letter = self.letter(step);
+        if !self.allows_with(step, letter) {
             return false;
         }
         let mut step = step.clone();
-        let node = step.node;
+        self.number += usize::from(!step.is_start());
         if let Action::Crash { loses } = &mut step.action {
-            *loses = self.nodes[node].disk.unsynced.len().min(*loses);
-            let number = self.steps.len() - self.nodes.len() + 1;
-            self.auditor.crashes(node, &Audited(self.design, &self.nodes), number as f64);
+            *loses = self.nodes[step.node].disk.unsynced.len().min(*loses);
+            let logs = Audited(self.design, &self.nodes);
+            self.auditor.crashes(step.node, &logs, self.number as f64);
         }
-        let letter = self.letter(&step);
+        if let Action::End(ending) = step.action
+            && let Some((node, breach)) = self.unpaid_at(ending)
+        {
+            (step.node, self.breach) = (node, Some(breach));
+        }
         if let Some(drawing) = &mut self.drawing {
             drawing.begins(self.design, &step, letter);
         }
-        let entries = self.ledger.entries.len();
-        if let Some(event) = self.event(&step, letter) {
+        let (node, entries) = (step.node, self.ledger.entries.len());
+        self.prepare(&step, letter);
+        if let Some(event) = step.event() {
             self.handle(&mut step, &event);
         }
         self.steps.push(step);
-        if self.breach.is_none() && self.is_judged {
+        if self.design.fuzzer.timers_wait() && self.has_started() && self.is_quiet() {
+            self.nodes.iter_mut().for_each(Node::ripen);
+        }
+        if self.breach.is_none() {
             self.breach = self.judge(node, self.ledger.entries.len() > entries);
         }
         if let Some(drawing) = &mut self.drawing {
@@ -141,79 +194,162 @@ impl<'a> World<'a> {
         true
     }
 
+    fn has_started(&self) -> bool {
+        self.number > 0 || self.steps.len() >= self.nodes.len()
+    }
+
     pub fn allows(&self, step: &Step) -> bool {
-        let (node, may) = (&self.nodes[step.node], |kind| self.design.fuzzer.allows(kind));
+        self.allows_with(step, self.letter(step))
+    }
+
+    fn allows_with(&self, step: &Step, letter: Option<usize>) -> bool {
+        let (node, letter) = (&self.nodes[step.node], letter.map(|at| &self.letters[at]));
+        let may = |kind| self.design.fuzzer.allows(kind);
+        let may_fail = !self.are_faults_over;
         self.breach.is_none()
             && match &step.action {
-                Action::Start => step.node == self.steps.len(),
+                Action::Start => self.number == 0 && step.node == self.steps.len(),
                 Action::Request { request, .. } => {
                     let is_new = self.ledger.requests().all(|(other, _)| other != *request);
                     node.is_up && is_new && step.node < self.design.roles.serving()
                 }
-                Action::Receive { .. } => node.is_up && self.letter(step).is_some(),
-                Action::Lose { .. } => may(FaultKind::Loss) && self.letter(step).is_some(),
+                Action::Receive { .. } => {
+                    node.is_up && letter.is_some_and(|it| may_fail || it.is_in_flight())
+                }
+                Action::Lose { .. } => {
+                    letter.is_some_and(|it| it.may_vanish) && (may_fail || !node.is_up)
+                }
                 Action::Timer(timer) => node.timer(Timer::name_of(timer)).is_some(),
                 Action::Sync => node.is_syncing,
-                Action::Crash { .. } => node.is_up && may(FaultKind::Crash),
+                Action::Crash { .. } => node.is_up && may(FaultKind::Crash) && may_fail,
                 Action::Restart { .. } => {
                     let is_spared = self.design.spared.contains(&step.node);
                     !node.is_up && may(FaultKind::Restart) && !is_spared
                 }
-                Action::Wait(_) => true,
+                Action::Wait(_) | Action::Calm => true,
+                Action::End(ending) => self.can_end(*ending),
             }
     }
 
-    /// The index of the message that a step is about. One that has been received can be received again.
+    /// The index of the message that a step is about.
     fn letter(&self, step: &Step) -> Option<usize> {
-        let (Action::Receive { from, message } | Action::Lose { from, message }) = &step.action
-        else {
-            return None;
-        };
-        let wanted = (*from, step.node, message.fingerprint());
-        let with = |fate: Fate| {
-            let is_it = |it: &Letter| (it.from, it.to, it.fingerprint) == wanted && it.fate == fate;
-            self.letters.iter().position(is_it)
-        };
-        let may_repeat = matches!(step.action, Action::Receive { .. })
-            && self.design.fuzzer.allows(FaultKind::Duplication);
-        with(Fate::InFlight).or_else(|| with(Fate::Received).filter(|_| may_repeat))
+        match &step.action {
+            Action::Receive { from, message } => {
+                let link = (*from, step.node);
+                arriving(&self.letters, link, message.fingerprint(), &self.design.fuzzer)
+            }
+            Action::Lose { from, message } => {
+                in_flight(&self.letters, (*from, step.node), message.fingerprint())
+            }
+            _ => None,
+        }
     }
 
-    /// Does the part of a step that happens outside the node, and returns what the node is given, if anything.
-    fn event(&mut self, step: &Step, letter: Option<usize>) -> Option<Event> {
-        let node = &mut self.nodes[step.node];
-        match &step.action {
-            Action::Request { client, request, call } => {
-                self.ledger.invoke(*client, *request, step.node, call.clone());
+    /// Does the part of a step that happens outside the node.
+    fn prepare(&mut self, step: &Step, letter: Option<usize>) {
+        let node = step.node;
+        match (&step.action, letter) {
+            (Action::Request { client, request, call }, _) => {
+                self.ledger.invoke(*client, *request, node, call.clone());
+                self.latest.interference = self.number;
+                let (is_new, call) = (self.are_faults_over, call.clone());
+                if is_new || self.design.answers_every_call {
+                    let (request, client) = (*request, *client);
+                    self.calls.push(Call { request, client, node, call, is_new, answer: None });
+                }
             }
-            Action::Receive { .. } => self.letters[letter?].fate = Fate::Received,
-            Action::Lose { .. } => self.letters[letter?].fate = Fate::Lost,
-            Action::Timer(timer) => {
-                self.time = self.time.max(node.timer(Timer::name_of(timer))?.deadline);
+            (Action::Receive { .. }, Some(letter)) => self.receive(letter),
+            (Action::Lose { .. }, Some(letter)) => self.lose(letter),
+            (Action::Timer(timer), _) => self.fire(node, Timer::name_of(timer)),
+            (Action::Crash { loses }, _) => {
+                self.nodes[node].crash(*loses);
+                self.calls.retain(|it| it.node != node);
+                self.letters.iter_mut().for_each(|it| it.may_vanish |= it.to == node);
+                self.note_fault();
             }
-            Action::Crash { loses } => node.crash(*loses),
-            Action::Restart { lost_disk: true } => node.lose_disk(),
-            Action::Wait(time) => self.time += time,
-            Action::Start | Action::Sync | Action::Restart { .. } => {}
+            (Action::Restart { lost_disk }, _) => {
+                if *lost_disk {
+                    self.nodes[node].lose_disk();
+                }
+                self.latest.interference = self.number;
+            }
+            (Action::Wait(time), _) => self.time += time,
+            (Action::Calm, _) => self.are_faults_over = true,
+            _ => {}
         }
-        step.event()
+    }
+
+    fn note_fault(&mut self) {
+        (self.latest.fault, self.latest.interference) = (Some(self.number), self.number);
+    }
+
+    fn lose(&mut self, letter: usize) {
+        self.letters[letter].fate = Fate::Lost;
+        if self.nodes[self.letters[letter].to].is_up {
+            self.note_fault();
+        }
+    }
+
+    fn receive(&mut self, letter: usize) {
+        let Letter { from, to, fate, is_overdue, .. } = self.letters[letter];
+        if fate == Fate::Received {
+            self.note_fault();
+        }
+        if is_overdue {
+            self.latest.haste = Some(self.number);
+        }
+        for earlier in 0..if self.design.fuzzer.is_ordered() { letter } else { 0 } {
+            let it = &self.letters[earlier];
+            if (it.from, it.to) == (from, to) && it.is_in_flight() {
+                self.lose(earlier);
+            }
+        }
+        self.letters[letter].fate = Fate::Received;
+    }
+
+    /// Lets the time come at which a timer fires. If timers wait for messages, those in flight must have been lost.
+    fn fire(&mut self, node: usize, name: u64) {
+        let Some(timer) = self.nodes[node].timer(name) else { return };
+        self.time = self.time.max(timer.deadline);
+        if timer.is_random() {
+            self.latest.chance = self.number;
+        }
+        if self.design.fuzzer.timers_wait() && !timer.is_ripe {
+            for letter in self.letters.iter_mut().filter(|it| it.is_in_flight()) {
+                letter.is_overdue = true;
+                if !letter.may_vanish {
+                    self.latest.haste = Some(self.number);
+                }
+            }
+            self.nodes.iter_mut().for_each(Node::ripen);
+        }
     }
 
     pub fn surroundings(&self, step: &Step) -> Surroundings {
         let now = step.given.now.unwrap_or(self.time).max(self.clocks[step.node]);
         let (wall, script) = (step.given.wall.unwrap_or(now), step.given.choices.clone());
-        Surroundings { now, wall, script, ..Surroundings::default() }
+        Surroundings { now, wall, script, step: self.number, ..Surroundings::default() }
     }
 
     fn handle(&mut self, step: &mut Step, event: &Event) {
         let (from, mut around, mut outputs) = (step.node, self.surroundings(step), vec![]);
+        around.random = self.random.take();
         let node = &mut self.nodes[from];
         let handled = caught(|| watched(|| node.handle(event, &mut around, &mut outputs)));
         let used = Given::used(&around);
         self.has_read_clock |= used.now.or(used.wall).is_some();
         self.clocks[from] = used.now.unwrap_or(self.clocks[from]);
         self.time = self.time.max(around.now);
-        step.given.choices = used.choices;
+        self.seen |= around.seen;
+        if !used.choices.is_empty() {
+            self.latest.chance = self.number;
+        }
+        // After random delays, a replay would not find the same time by itself.
+        self.random = around.random;
+        match self.random {
+            Some(_) => step.given = used,
+            None => step.given.choices = used.choices,
+        }
         if let Err((property, text)) = handled {
             let what = format!("in the step “{}”: {text}", step.text(self.design));
             return self.breach = Some((property, what));
@@ -221,11 +357,13 @@ impl<'a> World<'a> {
         for output in outputs {
             let client = match &output {
                 Output::Send(to, message) => {
-                    self.letters.push(Letter::new(from, *to, message));
+                    let is_down = self.has_started() && !self.nodes[*to].is_up;
+                    let may_vanish = is_down || self.design.fuzzer.allows(FaultKind::Loss);
+                    self.letters.push(Letter::new((from, *to), message, self.number, may_vanish));
                     None
                 }
-                Output::Reply(request, reply) => self.ledger.answer(*request, Some(reply.clone())),
-                Output::Refuse(request) => self.ledger.answer(*request, None),
+                Output::Reply(request, reply) => self.answer(*request, Some(reply.clone())),
+                Output::Refuse(request) => self.answer(*request, None),
                 Output::Timer(..) | Output::Sync => None,
             };
             if let Some(drawing) = &mut self.drawing {
@@ -234,24 +372,40 @@ impl<'a> World<'a> {
         }
     }
 
+    /// Records a reply, or a refusal for `None`. Returns the client, if one waits for it.
+    fn answer(&mut self, request: Request, reply: Option<Value>) -> Option<usize> {
+        self.calls.retain(|it| it.request != request || it.is_new);
+        if let Some(call) = self.calls.iter_mut().find(|it| it.request == request) {
+            call.answer.get_or_insert(reply.clone());
+        }
+        self.ledger.answer(request, reply)
+    }
+
     /// The committed entry that a step of this node has replaced, if it has.
     fn audit(&mut self, node: usize) -> Option<Breach> {
-        let (state, number) =
-            (&self.nodes[node], self.steps.len().saturating_sub(self.nodes.len()));
+        let state = &self.nodes[node];
         if state.is_up {
             let logs = Audited(self.design, &self.nodes);
-            self.auditor.steps(node, state.is_syncing, &logs, number as f64);
+            self.auditor.steps(node, state.is_syncing, &logs, self.number as f64);
         }
         self.auditor.found.take().map(|(_, what)| (REPLACED, what))
     }
 
     /// The promise that is broken after a step of this node, if one is.
     fn judge(&mut self, node: usize, has_new_history: bool) -> Option<Breach> {
+        let (design, has_started) = (self.design, self.has_started());
+        if has_started && !design.pledges.is_empty() {
+            self.dues.note(design.pledges.marks(&self.states()), self.number);
+        }
+        if !self.judges_states {
+            return None;
+        }
+        let has_invariants = has_started && !design.invariants.is_empty();
         let own = self.monitor.as_mut().and_then(|monitor| monitor(node, &self.nodes));
-        let have_started = self.steps.len() >= self.nodes.len();
+        let is_due = has_new_history && self.judges_history;
         own.or_else(|| self.audit(node))
-            .or_else(|| have_started.then(|| self.design.broken_invariant(&self.states()))?)
-            .or_else(|| has_new_history.then(|| self.design.inconsistency(&self.ledger))?)
+            .or_else(|| has_invariants.then(|| design.broken_invariant(&self.states()))?)
+            .or_else(|| is_due.then(|| design.inconsistency(&self.ledger))?)
     }
 }
 

@@ -176,7 +176,7 @@ pub fn follow<R: Replica>(
 pub(crate) struct Replicated<'a, R>(pub &'a (dyn Fn(usize) -> R + Sync));
 
 impl<R: Replica> Protocol<R::Object> for Replicated<'_, R> {
-    fn assumes_connections(&self) -> bool {
+    fn has_replicas(&self) -> bool {
         true
     }
 

@@ -100,7 +100,7 @@ impl<'a> Names<'a> {
     }
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Audit {
     indexes: Indexes,
     logs: Vec<Log>,

@@ -3,7 +3,7 @@
 use super::audit::{Audit, Indexes, Names};
 use super::logs::Logs;
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Auditor {
     /// The first node and the audit of each role.
     audits: Vec<(usize, Audit)>,

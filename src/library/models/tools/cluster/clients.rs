@@ -8,6 +8,19 @@ use pillars_core::sim::Rng;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+/// The most final changes, and the number of calls among which their kinds are looked for.
+pub(super) const CHANGES: usize = 3;
+const DRAWS: usize = 6;
+
+/// The kind of a call, which is the first word of its text: "write" for "write k0 7". A transaction has several.
+pub(crate) fn kind_of(call: &str) -> String {
+    let parts = call.split(['(', '{', '[']).next().unwrap_or_default().split(", ");
+    let words = parts.filter_map(|part| part.split(|it: char| !it.is_alphabetic()).next());
+    let mut words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    words.dedup();
+    words.join(", ")
+}
+
 /// The shares of reads and of conditional requests, and the number of keys.
 #[derive(Clone, Copy)]
 pub(crate) struct Mix {
@@ -39,10 +52,13 @@ pub(crate) trait Clients {
     /// Prepares the requests that read the whole object, and returns their number.
     fn final_reads(&mut self, keys: u64) -> usize;
 
+    /// Adds a change of each kind to the final requests, and returns their number. Clients have made `made` requests.
+    fn final_changes(&mut self, made: usize, keys: u64, has_conditional: bool) -> usize;
+
     /// A client invokes the request of the workload that has this number.
     fn invoke(&mut self, client: usize, number: usize, mix: Mix, random: &mut Rng, now: f64);
 
-    /// A client invokes the final read with this index.
+    /// A client invokes the final request with this index.
     fn invoke_final(&mut self, client: usize, index: usize, now: f64);
 
     /// Gives the oldest reply to its client, or drops it if no client waits for it.
@@ -79,7 +95,7 @@ pub(crate) struct Calls<O: Workload> {
     pub history: History<O::Call, O::Reply>,
     /// The replies of the current step.
     pub replies: VecDeque<O::Reply>,
-    /// The requests that read the whole object.
+    /// The requests that read the whole object, and then the final changes.
     finals: Vec<O::Call>,
     load: Option<Load<O::Call>>,
 }
@@ -110,6 +126,24 @@ impl<O: Workload> Clients for Calls<O> {
     fn final_reads(&mut self, keys: u64) -> usize {
         self.finals = self.load.as_ref().map_or_else(|| O::read_all(keys), |it| it.finals.clone());
         self.finals.len()
+    }
+
+    fn final_changes(&mut self, made: usize, keys: u64, has_conditional: bool) -> usize {
+        let (random, mut kinds) = (&mut Rng::new(0, made as u64, "changes"), vec![]);
+        for draw in 0..DRAWS {
+            let number = made + kinds.len();
+            let call = match has_conditional && draw == 0 {
+                true => O::conditional(number, keys, random),
+                false => Some(O::next(number, 0.0, keys, random)),
+            };
+            let Some(call) = call.filter(|_| kinds.len() < CHANGES) else { continue };
+            let kind = kind_of(&call.to_string());
+            if !kinds.contains(&kind) {
+                kinds.push(kind);
+                self.finals.push(call);
+            }
+        }
+        kinds.len()
     }
 
     fn invoke(&mut self, client: usize, number: usize, mix: Mix, random: &mut Rng, now: f64) {

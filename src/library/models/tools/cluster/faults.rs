@@ -2,9 +2,7 @@
 
 use std::ops::Range;
 
-/// A kind of fault that the fuzzer injects. `Fuzzer::without` switches one off.
-///
-/// Messages can always overtake each other. Partitions and crashes lose messages even if [`FaultKind::Loss`] is off.
+/// A kind of fault that the checkers try. `System::without` and `Fuzzer::without` rule one out.
 ///
 /// ```
 /// # use pillars_state::protocols::Abd;
@@ -15,11 +13,13 @@ use std::ops::Range;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FaultKind {
-    /// A message is lost.
+    /// A message is lost. Without this kind a partition only holds messages back, and only those to a
+    /// node that crashes can be lost.
     Loss,
     /// A message arrives more than once.
     Duplication,
-    /// A message is held back for longer than timeouts last.
+    /// A message is held back for longer than timeouts last. Without this kind, pauses and partitions,
+    /// timers wait for messages: the network is synchronous.
     Delay,
     /// The network is partitioned.
     Partition,
@@ -33,6 +33,8 @@ pub enum FaultKind {
     ClockDrift,
     /// A wall clock jumps.
     ClockJump,
+    /// A message overtakes an earlier one from the same sender. Without this kind, links are FIFO.
+    Reordering,
 }
 
 /// One fault.

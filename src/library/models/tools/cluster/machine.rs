@@ -39,16 +39,18 @@ pub(super) struct Node {
     drift: f64,
 }
 
-/// The longest time between two chances for the adversary to react, in milliseconds.
+/// The longest time between two chances for the adversary to react, in the units of the pace.
 const LOOKS: f64 = 2.0;
 
 /// Virtual time, the network and its faults.
 pub(super) struct Machine<'a> {
-    scenario: &'a Scenario,
+    pub scenario: &'a Scenario,
     pub calendar: Calendar<Event>,
     pub nodes: Vec<Node>,
     /// For each link, the number of active faults that cut it, indexed by `from * nodes + to`.
     cut: Vec<u32>,
+    /// For each link, the time at which its latest message arrives, if links are FIFO.
+    arrivals: Vec<f64>,
     pub latency: Drawn<'a>,
     far: Option<(&'a [u16], Drawn<'a>)>,
     luck: Rng,
@@ -85,6 +87,7 @@ impl<'a> Machine<'a> {
             calendar,
             nodes: (0..scenario.nodes).map(node).collect(),
             cut: vec![0; scenario.nodes * scenario.nodes],
+            arrivals: vec![0.0; if scenario.is_ordered { scenario.nodes.pow(2) } else { 0 }],
             latency: Drawn::new(&scenario.latency, Rng::new(seed, run, "latency")),
             far: scenario.regions.as_ref().map(|(regions, far)| {
                 (regions.as_slice(), Drawn::new(far, Rng::new(seed, run, "far")))
@@ -105,6 +108,11 @@ impl<'a> Machine<'a> {
         self.calendar.now()
     }
 
+    /// The time as the adversaries count it.
+    pub fn units(&self) -> f64 {
+        self.now() / self.scenario.pace.unit
+    }
+
     /// The time by a node's own clock.
     pub fn clock(&self, node: usize) -> f64 {
         let Node { offset, drift, .. } = self.nodes[node];
@@ -121,7 +129,8 @@ impl<'a> Machine<'a> {
     pub fn sync(&mut self, node: usize) {
         if self.holds(Happens::Rings { node, name: SYNC }, node).is_none() {
             let slowness = self.saboteur.as_ref().map_or(1.0, |saboteur| saboteur.disk());
-            let (delay, life) = (slowness * self.disk.next(), self.nodes[node].life);
+            let delay = slowness * self.scenario.pace.network * self.disk.next();
+            let life = self.nodes[node].life;
             self.schedules(delay, Event::Timer { node: node as u16, life, name: SYNC });
         }
     }
@@ -142,9 +151,8 @@ impl<'a> Machine<'a> {
         if let Some(adversary) = &mut self.adversary {
             adversary.sends(from, to);
         }
-        let event = Event::Message { from: from as u16, to: to as u16, message };
         if from == to {
-            self.schedules(0.0, event);
+            self.schedules(0.0, Event::Message { from: from as u16, to: to as u16, message });
             return 1;
         }
         if self.saboteur.is_some() {
@@ -163,11 +171,26 @@ impl<'a> Machine<'a> {
         for _ in 0..copies {
             let delay = match &mut self.far {
                 Some((regions, far)) if regions[from] != regions[to] => far.next(),
-                _ => self.latency.next(),
+                _ => self.scenario.pace.network * self.latency.next(),
             };
-            self.schedules(delay, event);
+            self.transmits(from, to, message, delay);
+            if let Some(script) = &mut self.script {
+                script.scheduled(self.calendar.scheduled());
+            }
         }
         copies
+    }
+
+    /// Lets a message arrive after a delay, or on a FIFO link after the one before it.
+    #[inline]
+    pub fn transmits(&mut self, from: usize, to: usize, message: u32, delay: f64) {
+        let mut time = self.now() + delay;
+        if let Some(latest) = self.arrivals.get_mut(from * self.nodes.len() + to) {
+            time = time.max(*latest);
+            *latest = time;
+        }
+        let event = Event::Message { from: from as u16, to: to as u16, message };
+        self.calendar.schedule_at(time, event);
     }
 
     /// Sets a timer of a node. The delay is measured by the node's own clock.
@@ -227,7 +250,7 @@ impl<'a> Machine<'a> {
 
     /// Postpones an event until its paused node continues.
     fn waits(&mut self, node: usize, event: Event) {
-        self.calendar.schedule(self.nodes[node].paused - self.now(), event);
+        self.calendar.schedule_at(self.nodes[node].paused, event);
         if let Some(script) = &mut self.script {
             script.moved(self.calendar.latest(), self.calendar.scheduled());
         }
@@ -322,7 +345,7 @@ impl<'a> Machine<'a> {
                 Event::Looks => {
                     self.reacts(None, None);
                     if self.now() < self.scenario.until {
-                        self.calendar.schedule(LOOKS, Event::Looks);
+                        self.calendar.schedule(LOOKS * self.scenario.pace.unit, Event::Looks);
                     }
                 }
                 Event::Crash { node, lasts } => {
@@ -355,7 +378,7 @@ impl<'a> Machine<'a> {
     }
 
     fn strikes(&mut self, asked: Option<usize>, answered: Option<usize>) {
-        let (now, until) = (self.now(), self.scenario.until);
+        let (now, until) = (self.units(), self.scenario.until / self.scenario.pace.unit);
         let Some(adversary) = &mut self.adversary else { return };
         adversary.asked = asked.or(adversary.asked);
         adversary.answered = answered.or(adversary.answered);

@@ -19,8 +19,10 @@ mod machine;
 mod messages;
 mod nodes;
 mod outcome;
+mod pace;
 mod property;
 mod protocol;
+mod registers;
 mod replay;
 mod replica;
 mod responses;
@@ -39,6 +41,7 @@ mod spacetime;
 mod swarm;
 mod tested;
 mod tracer;
+mod watched;
 mod workload;
 
 pub use facts::Facts;
@@ -59,16 +62,18 @@ pub use adapter::{follow, run, several, trace};
 pub(crate) use audit::{Indexes, REPLACED};
 pub(crate) use auditor::Auditor;
 pub(crate) use brief::brief;
-pub(crate) use clients::{Asking, Calls, Clients, Load};
+pub(crate) use clients::{Asking, Calls, Clients, Load, kind_of};
 pub(crate) use faults::Attack;
 pub(crate) use logs::Logs;
 pub(crate) use messages::{Messages, variant_of};
 pub(crate) use nodes::{Input, Nodes, SYNC, Turn};
+pub(crate) use pace::{Pace, Timers};
 pub(crate) use property::{FLOODS, PANICS, RETURNS, caught};
 pub(crate) use protocol::Protocol;
 #[doc(hidden)]
 pub use replica::compiled_here;
 pub(crate) use run::{Ended, Plan, carry_out};
 pub(crate) use swarm::{Swarm, Theme, log_uniform, shuffled};
+pub(crate) use watched::{Debt, Seen, Watched};
 #[doc(hidden)]
 pub use workload::{judge, measured_here};

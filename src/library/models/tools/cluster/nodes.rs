@@ -3,7 +3,9 @@
 
 use super::clients::Clients;
 use super::logs::Logs;
+use super::pace::Timers;
 use super::setting::Setting;
+use super::watched::Watched;
 use pillars_core::sim::Rng;
 
 /// The maximum number of messages in flight. Without this limit, a protocol that answers each message with several
@@ -84,7 +86,7 @@ pub(crate) trait Nodes: Logs {
     fn step(&mut self, input: Input, turn: &mut Turn);
 
     /// Tells a node that it has crashed.
-    fn crash(&mut self, _node: usize, _random: &mut Rng) {}
+    fn crash(&mut self, _node: usize, _random: &mut Rng, _time: f64) {}
 
     /// Sets how many copies of a message that has just been sent are in flight, if it is not one.
     fn copies(&mut self, message: u32, copies: u32);
@@ -104,4 +106,9 @@ pub(crate) trait Nodes: Logs {
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)>;
 
     fn clients(&mut self) -> &mut dyn Clients;
+
+    /// What is known about the run that has ended. `timers` has all delays that were drawn.
+    fn watched(&mut self, timers: Timers) -> Watched {
+        Watched { timers, ..Watched::default() }
+    }
 }

@@ -1,6 +1,7 @@
 //! The result of one run.
 
 use super::property::Broken;
+use super::watched::Watched;
 use crate::consistency::{History, Specification};
 
 /// The result of one run of a `Scenario`: the history that its clients saw, and what the run cost.
@@ -33,6 +34,7 @@ pub struct Outcome<O: Specification> {
     pub broken: Option<Broken>,
     /// The replicas' logs at each change, if the run was traced (`Scenario::trace`).
     pub logs: Vec<LogChange>,
+    pub(crate) watched: Watched,
 }
 
 /// An entry of a replica's log, as a diagram shows it.

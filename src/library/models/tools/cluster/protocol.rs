@@ -18,8 +18,19 @@ pub(crate) trait Protocol<O: Workload>: Sync {
     /// happen.
     fn follow(&self, schedule: &Schedule, is_drawn: bool) -> (Outcome<O>, SpaceTime, Schedule);
 
-    /// Whether a node may assume that a crash loses the responses to what it has sent, as it would over TCP.
-    fn assumes_connections(&self) -> bool;
+    /// Whether the nodes are replicas. Those may assume that a crash loses the responses to what they have sent, as it
+    /// would over TCP.
+    fn has_replicas(&self) -> bool;
+
+    /// Whether the protocol has promises of progress of its own.
+    fn owes(&self) -> bool {
+        false
+    }
+
+    /// Whether a part of a run keeps to what the protocol assumes about the order of messages and timers.
+    fn admits(&self, _schedule: &Schedule) -> bool {
+        true
+    }
 
     /// Records all steps of a run.
     fn record(&self, scenario: &Scenario, number: u64) -> Schedule {

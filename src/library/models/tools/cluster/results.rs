@@ -86,14 +86,37 @@ impl Measured {
     }
 
     /// The share of runs with a linearizable history, from 0 to 1. Runs that ended early at a
-    /// violated safety property count as not linearizable, and so do runs that the checker could
-    /// not decide within its limit.
+    /// violated safety property count as not linearizable. [Undecided](Measured::undecided) runs
+    /// are left out.
+    ///
+    /// # Panics
+    /// If all runs are undecided, or all but one.
+    #[track_caller]
     pub fn linearizable(&self) -> Estimate {
-        let judged = self.verdicts.iter().zip(&self.facts).map(|(verdict, run)| {
-            let is_linearizable = matches!(verdict, Verdict::Linearizable { .. });
-            f64::from(u8::from(is_linearizable && run.broken.is_none()))
-        });
-        Estimate::of(&judged.collect::<Vec<_>>())
+        let judged: Vec<f64> = self.judged().flatten().map(|it| f64::from(u8::from(it))).collect();
+        assert!(
+            judged.len() >= 2 || judged.len() == self.count(),
+            "ScenarioResults::linearizable: the checker cannot decide {} of the {} histories; use \
+             fewer clients, or shorter runs",
+            self.undecided(),
+            self.count()
+        );
+        Estimate::of(&judged)
+    }
+
+    /// The number of runs whose history the checker could not decide within its limit, because too
+    /// many operations overlap.
+    pub fn undecided(&self) -> usize {
+        self.judged().filter(Option::is_none).count()
+    }
+
+    /// For each run, whether it is linearizable, if that is known.
+    fn judged(&self) -> impl Iterator<Item = Option<bool>> {
+        self.verdicts.iter().zip(&self.facts).map(|(verdict, run)| match verdict {
+            _ if run.broken.is_some() => Some(false),
+            Verdict::Unknown { .. } => None,
+            verdict => Some(verdict.is_linearizable()),
+        })
     }
 
     /// The share of requests to these nodes that were answered before the client's timeout, from 0
@@ -167,6 +190,11 @@ impl Measured {
     /// ([`Replica::properties`](super::Replica::properties)), from 0 to 1.
     pub fn safe(&self) -> Estimate {
         self.over("ScenarioResults::safe", |run| Some(f64::from(u8::from(run.broken.is_none()))))
+    }
+
+    /// The number of runs in which all safety properties held.
+    pub fn safe_runs(&self) -> usize {
+        self.facts.iter().filter(|run| run.broken.is_none()).count()
     }
 
     /// The number of the first run that violated a safety property, with the violation.

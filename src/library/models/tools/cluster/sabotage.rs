@@ -2,12 +2,13 @@
 
 use super::archive::Envelope;
 use super::machine::{Event, Machine};
+use super::pace::Pace;
 use super::saboteur::{Order, Saboteur};
 
 impl<'a> Machine<'a> {
     /// Lets the adversary decide the fate of a message, and returns the number of copies that may arrive.
     pub(super) fn routes(&mut self, from: usize, to: usize, message: u32, kind: u64) -> u32 {
-        let (now, origin) = (self.now(), self.script.as_ref().and_then(|it| it.latest()));
+        let (now, origin) = (self.units(), self.script.as_ref().and_then(|it| it.latest()));
         let envelope = Envelope { from, to, message, kind, origin: origin.unwrap_or_default() };
         let Some(saboteur) = &mut self.saboteur else { return 0 };
         let (copies, later) = saboteur.route(envelope, now);
@@ -16,9 +17,10 @@ impl<'a> Machine<'a> {
     }
 
     fn delivers(&mut self, Envelope { from, to, message, origin, .. }: Envelope) {
-        let event = Event::Message { from: from as u16, to: to as u16, message };
+        let Pace { unit, network, .. } = self.scenario.pace;
         let lag = self.saboteur.as_mut().map_or(0.0, |saboteur| saboteur.lag());
-        self.calendar.schedule(self.latency.next() + lag, event);
+        let delay = network * self.latency.next() + unit * lag;
+        self.transmits(from, to, message, delay);
         if let Some(script) = &mut self.script {
             script.scheduled_for(origin, self.calendar.scheduled());
         }
@@ -27,22 +29,23 @@ impl<'a> Machine<'a> {
     /// Lets the adversary react at the present time, if there is one, and carries out its orders.
     #[inline]
     pub fn sabotages(&mut self, react: impl FnOnce(&mut Saboteur<'a>, f64)) {
-        let now = self.now();
+        let (now, unit) = (self.now(), self.scenario.pace.unit);
         let Some(saboteur) = &mut self.saboteur else { return };
-        react(saboteur, now);
+        react(saboteur, now / unit);
         for order in std::mem::take(&mut saboteur.orders) {
             match order {
                 Order::Deliver(envelope) => self.delivers(envelope),
                 Order::Crash { node, after, lasts } => {
-                    self.calendar.schedule(after, Event::Crash { node: node as u16, lasts });
+                    let crash = Event::Crash { node: node as u16, lasts: unit * lasts };
+                    self.calendar.schedule(unit * after, crash);
                 }
                 Order::Pause { node, lasts } => {
-                    self.nodes[node].paused = self.nodes[node].paused.max(now + lasts);
+                    self.nodes[node].paused = self.nodes[node].paused.max(now + unit * lasts);
                 }
                 Order::Ask { client, reads, after } => {
-                    self.calendar.schedule(after, Event::Client(client as u32, reads));
+                    self.calendar.schedule(unit * after, Event::Client(client as u32, reads));
                 }
-                Order::Wake(after) => self.calendar.schedule(after, Event::Wakes),
+                Order::Wake(after) => self.calendar.schedule(unit * after, Event::Wakes),
             }
         }
     }

@@ -1,5 +1,6 @@
 //! The adversary of swarm testing. It decides the fate of every message, and strikes at telling moments: when a node sends
 //! a kind of message that it has not sent for a while, answers a client, waits for its disk, or restarts.
+//! Its times are in the units of the scenario's pace.
 
 use super::archive::{Archive, Envelope};
 use super::audit::Audit;
@@ -10,13 +11,13 @@ use super::scenes::{Cue, Plot, Scene};
 use super::swarm::{Swarm, log_uniform};
 use pillars_core::sim::Rng;
 
-/// A kind of message is news if its sender has not sent that kind for so many milliseconds.
+/// A kind of message is news if its sender has not sent that kind for so long.
 const NEWS: f64 = 60.0;
 
 /// The number of times that an old message may be repeated.
 const ECHOES: u32 = 50;
 
-/// The time after the other faults at which old messages arrive once more, in milliseconds.
+/// The time after the other faults at which old messages arrive once more.
 const FINALE: f64 = 250.0;
 
 /// Makes up for rounding, so that the time has come when the adversary wakes.
@@ -57,6 +58,8 @@ pub(super) struct NodeStep {
 pub(super) struct Saboteur<'a> {
     scenario: &'a Scenario,
     swarm: &'a Swarm,
+    /// The time at which the faults end.
+    until: f64,
     random: Rng,
     /// The role in which leaders are elected.
     pub role: usize,
@@ -110,6 +113,7 @@ impl<'a> Saboteur<'a> {
         Self {
             scenario,
             swarm,
+            until: scenario.until / scenario.pace.unit,
             random,
             role,
             scene: plot.calm(0.0),
@@ -166,7 +170,7 @@ impl<'a> Saboteur<'a> {
         if self.is_over || self.scene.is_coup { 1.0 } else { self.swarm.disk }
     }
 
-    /// The time by which the next message is slower than usual, in milliseconds.
+    /// The time by which the next message is slower than usual.
     pub fn lag(&mut self) -> f64 {
         let lags = !self.is_over && self.strikes(self.swarm.lagging);
         if lags { log_uniform(3.0, 60.0, &mut self.random) } else { 0.0 }
@@ -266,8 +270,7 @@ impl<'a> Saboteur<'a> {
                 self.order_crash(node, 0.0, now);
             }
             if self.strikes(swarm.pauses) {
-                let lasts =
-                    log_uniform(10.0, 500.0, &mut self.random).min(self.scenario.until - now);
+                let lasts = log_uniform(10.0, 500.0, &mut self.random).min(self.until - now);
                 self.orders.push(Order::Pause { node, lasts });
             }
         } else if is_broadcast && self.strikes(swarm.echoes * 0.05) {
@@ -277,7 +280,8 @@ impl<'a> Saboteur<'a> {
             self.ends_at = now;
         }
         if node_step.begins_sync && self.strikes(swarm.sync_crashes) {
-            let after = self.scenario.disk.mean() * swarm.disk * self.random.uniform();
+            let Scenario { disk, pace, .. } = self.scenario;
+            let after = disk.mean() * pace.network / pace.unit * swarm.disk * self.random.uniform();
             self.order_crash(node, after, now);
         }
         if node_step.has_answered {
@@ -346,7 +350,7 @@ impl<'a> Saboteur<'a> {
             }
             return;
         }
-        if now >= self.scenario.until {
+        if now >= self.until {
             if self.swarm.echoes > 0.0 {
                 self.echoes_at = now + FINALE;
                 self.orders.push(Order::Wake(FINALE + MARGIN));
@@ -371,7 +375,7 @@ impl<'a> Saboteur<'a> {
             self.echoes_at =
                 now + self.swarm.echo_gap / self.swarm.echoes * self.random.exponential();
         }
-        let next = self.ends_at.min(self.asks_at).min(self.echoes_at).min(self.scenario.until);
+        let next = self.ends_at.min(self.asks_at).min(self.echoes_at).min(self.until);
         if next < self.wakes_at || self.wakes_at <= now {
             self.orders.push(Order::Wake(next - now + MARGIN));
             self.wakes_at = next;
@@ -450,7 +454,7 @@ impl<'a> Saboteur<'a> {
 
     /// Crashes a node after some time, and in a power failure others with it.
     fn order_crash(&mut self, node: usize, after: f64, now: f64) {
-        let left = self.scenario.until - now - after;
+        let left = self.until - now - after;
         if left <= 0.0 {
             return;
         }

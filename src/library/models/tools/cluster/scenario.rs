@@ -2,6 +2,7 @@
 
 use super::audit::Indexes;
 use super::faults::{Attack, Fault, Jump, between};
+use super::pace::Pace;
 use super::setting::Setting;
 use super::swarm::Swarm;
 use pillars_core::checks::{positive, probability};
@@ -72,6 +73,15 @@ pub struct Scenario {
     pub(super) spared: Vec<usize>,
     /// If clients never give up: the time from the start of the final reads to the end of the run.
     pub(super) patience: Option<f64>,
+    /// How long a client waits for the reply to a final request, if not as long as for others.
+    pub(super) final_timeout: Option<f64>,
+    /// If a change of each kind follows the final reads: whether a conditional one is among them.
+    pub(super) final_changes: Option<bool>,
+    /// Whether each link delivers its messages in order.
+    pub(super) is_ordered: bool,
+    /// The factors of latencies and syncs, and of the adversaries' times.
+    pub(super) pace: Pace,
+    pub(crate) measures_timers: bool,
 }
 
 impl Scenario {
@@ -116,11 +126,17 @@ impl Scenario {
             restarts: true,
             spared: vec![],
             patience: None,
+            final_timeout: None,
+            final_changes: None,
+            is_ordered: false,
+            pace: Pace::PLAIN,
+            measures_timers: false,
         }
     }
 
     /// Sets how long a message takes from one node to another, in milliseconds (default:
-    /// exponential with mean 2 ms). A message can overtake an earlier one.
+    /// exponential with mean 2 ms). A message can overtake an earlier one, unless a `System`
+    /// rules out `FaultKind::Reordering`.
     pub fn latency(self, latency: Distribution) -> Self {
         Self { latency, ..self }
     }
@@ -414,7 +430,7 @@ impl Scenario {
     /// The facts about the scenario that each replica checks before a run.
     pub(crate) fn setting(&self) -> Setting {
         let far = self.regions.as_ref().map_or(f64::INFINITY, |(_, far)| far.mean());
-        let mean = self.latency.mean().min(far);
+        let mean = (self.pace.network * self.latency.mean()).min(far);
         let one_way = if self.nodes > 1 && mean.is_finite() { mean } else { 0.0 };
         Setting { nodes: self.nodes, round_trip: 2.0 * one_way }
     }

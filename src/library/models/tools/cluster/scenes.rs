@@ -10,7 +10,7 @@ use pillars_core::sim::Rng;
 use pillars_core::sorting::SharedSort as _;
 use std::ops::Range;
 
-/// The time after which an election is given up, in milliseconds.
+/// The time after which an election is given up.
 const ELECTION: f64 = 700.0;
 
 /// What ends a scene before its time.
@@ -35,7 +35,7 @@ pub(super) struct Scene {
     pub leads: Vec<usize>,
     pub lasts: f64,
     pub cue: Cue,
-    /// The mean time between the requests that clients are made to send, in milliseconds.
+    /// The mean time between the requests that clients are made to send.
     pub asks: f64,
     /// Whether the scene exploits a weakness. Closed links then stop messages in flight, and no other fault interferes.
     pub is_coup: bool,

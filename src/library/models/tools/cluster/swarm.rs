@@ -53,13 +53,13 @@ pub(crate) struct Swarm {
     pub(super) depositions: f64,
     /// That a scene stops one kind of message on all links.
     pub(super) censoring: f64,
-    /// The shortest and the longest duration of a scene other than an election, in milliseconds.
+    /// The shortest and the longest duration of a scene other than an election.
     pub(super) brief: f64,
     pub(super) tempo: f64,
     /// That old messages arrive at a telling moment, and whether those may have arrived before.
     pub(super) echoes: f64,
     pub(super) repeats: bool,
-    /// The mean time between the other moments at which old messages may arrive, in milliseconds.
+    /// The mean time between the other moments at which old messages may arrive.
     pub(super) echo_gap: f64,
     /// Whether nodes act only when a client asks, so that a candidate needs a request.
     pub(crate) needs_requests: bool,
@@ -86,6 +86,7 @@ impl Swarm {
     /// Draws the faults of a run from those kinds that `allows` accepts.
     pub fn draw(theme: Theme, allows: &dyn Fn(FaultKind) -> bool, random: &mut Rng) -> Self {
         use FaultKind::{Crash, Delay, Duplication, Loss, Partition, Pause};
+        let cuts = allows(Partition) && allows(Loss);
         // With probability `on`, a log-uniform number from `low` to `high`, and otherwise 0.
         let mut rate = |is_allowed: bool, on: f64, low: f64, high: f64| {
             let (is_on, rate) = (random.uniform() < on, log_uniform(low, high, random));
@@ -98,8 +99,8 @@ impl Swarm {
             loss: rate(allows(Loss), 0.2, 0.02, 0.3),
             duplication: rate(allows(Duplication), 0.2, 0.02, 0.3),
             lagging: rate(allows(Delay), 0.2, 0.05, 0.5),
-            cuts: allows(Partition),
-            holds: allows(Delay),
+            cuts,
+            holds: allows(Delay) || allows(Partition) && !cuts,
             holding: rate(true, 0.3, 0.2, 1.0),
             elections: rate(closes, 0.6, 0.5, 1.0),
             splits: rate(closes, 0.9, 0.6, 1.0),
@@ -211,6 +212,16 @@ impl Swarm {
                 ..common
             },
         }
+    }
+
+    /// The same faults on FIFO links, where neither one kind of message nor an old one can be held back alone.
+    pub fn in_order(self) -> Self {
+        Self { censoring: 0.0, echoes: 0.0, ..self }
+    }
+
+    /// The same faults, with disks that are never slow enough for a timer to notice.
+    pub fn with_quick_disks(self) -> Self {
+        Self { disk: 1.0, ..self }
     }
 
     /// Whether the run is mostly a series of elections, which take time.

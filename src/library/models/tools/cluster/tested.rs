@@ -1,7 +1,8 @@
 //! The settings of a scenario that only the fuzzer and the judge of the labs use.
 
 use super::audit::Indexes;
-use super::faults::Attack;
+use super::faults::{Attack, Fault};
+use super::pace::Pace;
 use super::scenario::Scenario;
 use super::swarm::Swarm;
 use pillars_core::sim::Rng;
@@ -71,6 +72,69 @@ impl Scenario {
     /// is reliable from the time `until` on, and the final reads do not wait for faults that last longer.
     pub(crate) fn patient(self, patience: f64) -> Self {
         Self { patience: Some(patience), ..self }
+    }
+
+    /// Sets whether each link delivers its messages in order.
+    pub(crate) fn ordered(self, is_ordered: bool) -> Self {
+        Self { is_ordered, ..self }
+    }
+
+    /// Lets one client make a change of each kind after the final reads.
+    pub(crate) fn with_final_changes(self, has_conditional: bool) -> Self {
+        Self { final_changes: Some(has_conditional), ..self }
+    }
+
+    pub(crate) fn measuring_timers(self) -> Self {
+        Self { measures_timers: true, ..self }
+    }
+
+    /// Reads all times that have been set so far in the units of a pace.
+    pub(crate) fn paced(mut self, pace: Pace) -> Self {
+        let periods = self.faults.iter_mut().map(Fault::during_mut);
+        let times = [&mut self.think, &mut self.timeout, &mut self.until, &mut self.settling]
+            .into_iter()
+            .chain(periods.flat_map(|it| [&mut it.start, &mut it.end]))
+            .chain(self.clocks.iter_mut().map(|(ahead, _)| ahead))
+            .chain(self.jumps.iter_mut().flat_map(|it| [&mut it.by, &mut it.at]));
+        times.for_each(|time| *time *= pace.unit);
+        Self { pace, steps: (self.steps as f64 * pace.cost) as u64, ..self }
+    }
+
+    /// The time from the start of the final reads to the end of the run, if clients never give up.
+    pub(crate) fn patience(&self) -> f64 {
+        self.patience.unwrap_or(0.0)
+    }
+
+    pub(crate) fn loses(&self) -> bool {
+        self.loss > 0.0
+    }
+
+    pub(crate) fn key_count(&self) -> u64 {
+        self.keys
+    }
+
+    pub(crate) fn pace(&self) -> Pace {
+        self.pace
+    }
+
+    /// How long a client waits for a reply, and how long the nodes have to settle, in milliseconds.
+    pub(crate) fn waits(&self) -> (f64, f64) {
+        (self.timeout, self.settling)
+    }
+
+    /// The same run, in which the nodes have so many milliseconds to settle, and the final requests more time too.
+    pub(crate) fn settling_for(&self, time: f64) -> Self {
+        Self { settling: time, final_timeout: Some(self.timeout.max(time / 4.0)), ..self.clone() }
+    }
+
+    /// The same run, in which the clients and the faults that last to the end go on for so many milliseconds more, and
+    /// requests have more time.
+    pub(crate) fn prolonged(&self, time: f64) -> Self {
+        let mut longer = self.clone();
+        let ends = longer.faults.iter_mut().map(|fault| &mut fault.during_mut().end);
+        ends.filter(|end| **end >= self.until).for_each(|end| *end += time);
+        let think = self.think.max(time / 100.0);
+        Self { until: self.until + time, timeout: time / 4.0, think, ..longer }
     }
 
     /// Random numbers that depend on the scenario's seed.

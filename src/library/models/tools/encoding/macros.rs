@@ -86,6 +86,8 @@ macro_rules! encoded {
 
             #[allow(unreachable_code, unused_variables, irrefutable_let_patterns, reason = "an enum may have few variants")]
             impl $crate::encoding::Data for $name {
+                const VARIANTS: &'static [&'static str] = &[$(stringify!($variant)),*];
+
                 fn write(&self, out: &mut ::std::vec::Vec<u8>) {
                     out.push(match *self { $(Self::$variant { .. } => __Variant::$variant as u8),* });
                     $($crate::encoded!(@write self out [Self::$variant] $({ $($field)* })? $(($($part)*))?);)*

@@ -14,6 +14,10 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 /// A value that can be sent to another process and written to disk. `data!` defines types that
 /// implement it; numbers, texts, tuples, arrays and the ordered collections do too.
 pub trait Data: Sized {
+    /// The names of an enum's variants.
+    #[doc(hidden)]
+    const VARIANTS: &'static [&'static str] = &[];
+
     /// Appends the encoded value to `out`.
     fn write(&self, out: &mut Vec<u8>);
 

@@ -3,8 +3,8 @@
 use super::as_other;
 use crate::cluster::Request;
 use crate::consistency::{
-    CounterCall, CounterReply, KeyValueCall, MultiValueReply, RegisterCall, RegisterReply, SetCall,
-    SetReply,
+    CounterCall, CounterReply, KeyValueCall, MultiValueReply, QueueCall, QueueReply, RegisterCall,
+    RegisterReply, SetCall, SetReply,
 };
 use crate::encoded;
 use std::collections::BTreeSet;
@@ -21,3 +21,5 @@ encoded! { enum CounterCall { Read, Add(i64) } }
 encoded! { enum CounterReply { Value(i64), Added } }
 encoded! { enum SetCall { Read, Contains(i64), Add(i64), Remove(i64) } }
 encoded! { enum SetReply { Elements(BTreeSet<i64>), Contained(bool), Changed } }
+encoded! { enum QueueCall { Enqueue(i64), Dequeue } }
+encoded! { enum QueueReply { Enqueued, Dequeued(Option<i64>) } }

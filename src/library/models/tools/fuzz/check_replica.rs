@@ -3,11 +3,13 @@
 
 use super::probe::Abilities;
 use super::promises::{Consistency, Fuzzer};
-use super::report::{Case, Mistake};
+use super::report::{Case, Mistake, Shown};
 use super::search::panicked;
+use super::successes::Successes;
 use super::trial::Trial;
 use super::violations::{Judge, Violation};
-use crate::cluster::{PANICS, Protocol, Replica, Replicated, Scenario, Schedule, Workload};
+use crate::cluster::{PANICS, Protocol, Replica, Replicated, Scenario, Seen, Workload};
+use pillars_core::number::grouped;
 use pillars_core::sim::replicate;
 use pillars_core::sorting::SharedSort as _;
 use std::cmp::Reverse;
@@ -33,6 +35,21 @@ pub struct ReplicaCheck {
     pub tried: Vec<Tried>,
     /// The violated properties: causes before their consequences, and otherwise the most frequently violated first.
     pub mistakes: Vec<Mistake>,
+    /// What has happened in no run, as clauses such as "the timer Retry never fired".
+    pub never: Vec<String>,
+    /// The number of runs whose history the checker could not decide.
+    pub undecided: usize,
+    /// Why the runs prove nothing even if they show no mistake, as a clause. The check then does not hold.
+    pub doubt: Option<String>,
+}
+
+/// A check, with what a system of actors needs to complete it.
+pub(crate) struct Tested {
+    pub check: ReplicaCheck,
+    /// The run that shows each mistake.
+    pub shown: Vec<Option<Shown>>,
+    pub seen: Seen,
+    pub successes: Successes,
 }
 
 /// Tests a replica of your own in about 1,200 runs with faults of every kind, in a cluster of `nodes` nodes.
@@ -71,17 +88,19 @@ impl Fuzzer {
         nodes: usize,
         replica: impl Fn(usize) -> R + Sync,
     ) -> ReplicaCheck {
-        self.test(&[nodes], &Replicated(&replica)).0
+        self.test(&[nodes], &Replicated(&replica), BUDGET).check
     }
 
-    /// Tests a protocol whose roles have these numbers of nodes. Also returns the schedule that shows each mistake.
+    /// Tests a protocol whose roles have these numbers of nodes. Short runs are repeated until they have taken `budget`
+    /// steps.
     #[track_caller]
     #[inline(never)]
     pub(crate) fn test<O: Workload>(
         &self,
         roles: &[usize],
         protocol: &dyn Protocol<O>,
-    ) -> (ReplicaCheck, Vec<Option<Schedule>>) {
+        budget: u64,
+    ) -> Tested {
         self.consistency.must_apply::<O>();
         let nodes: usize = roles.iter().sum();
         assert!(
@@ -89,50 +108,70 @@ impl Fuzzer {
             "Fuzzer: there must be from 1 to 1000 nodes, and at least 1 in each role, but there are {}",
             roles.iter().map(usize::to_string).collect::<Vec<_>>().join(" + ")
         );
-        let mut abilities = Abilities::of(protocol, roles);
+        let mut abilities = Abilities::of(protocol, roles, self);
         // The check for causal consistency does not cover the atomicity of a compare-and-set.
         abilities.conditional &= self.consistency != Consistency::Causal;
-        let drops_orphans = protocol.assumes_connections();
+        let drops_orphans = protocol.has_replicas();
         let run = |trial: Trial, run: usize| {
             let scenario = trial.scenario(self, roles, run, abilities);
-            self.judged(protocol, trial, scenario.dropping_orphans(drops_orphans))
+            let patience = abilities.patience(scenario.pace());
+            self.judged(protocol, trial, scenario.dropping_orphans(drops_orphans), patience)
         };
-        let Search { tried, cases, .. } = Search::of(self, &run);
+        let Search { tried, cases, undecided, seen, successes, .. } =
+            Search::of(self, &run, budget);
         let shown = |at: u64| cases[at as usize].report(self, protocol);
-        let (mistakes, schedules) = replicate(cases.len(), shown).into_iter().unzip();
-        (ReplicaCheck { tried, mistakes }, schedules)
+        let (mistakes, shown) = replicate(cases.len(), shown).into_iter().unzip();
+        let (never, runs) = (successes.missing(), tried.iter().map(|it| it.runs).sum::<usize>());
+        let doubt = never.first().cloned().or((undecided * UNDECIDED > runs).then(|| {
+            let [undecided, runs] = [undecided, runs].map(grouped);
+            format!("the checker could not decide {undecided} of the {runs} histories")
+        }));
+        let check = ReplicaCheck { tried, mistakes, never, undecided, doubt };
+        Tested { check, shown, seen, successes }
     }
 
-    /// Carries out a run, and finds its violations.
+    /// Carries out a run, and finds its violations. If it only lacks progress, it is repeated with `patience` milliseconds
+    /// more, because a correct protocol may be slow.
     fn judged<O: Workload>(
         &self,
         protocol: &dyn Protocol<O>,
         trial: Trial,
         scenario: Scenario,
+        patience: f64,
     ) -> Judged {
         let judged = |scenario: &Scenario| {
             let outcome = protocol.run(scenario, 0);
-            let violations = Judge { fuzzer: self, trial, scenario }.violations(&outcome);
+            let judge = Judge { fuzzer: self, trial, scenario };
+            let ((violations, is_decided), mut successes) =
+                (judge.violations(&outcome), Successes::default());
+            for operation in outcome.history.operations() {
+                successes.add(&operation.call.to_string(), operation.reply().is_some());
+            }
             let scenario = (!violations.is_empty()).then(|| scenario.clone());
-            Judged { scenario, violations, steps: outcome.steps }
+            let (steps, seen) = (outcome.steps, outcome.watched.seen);
+            Judged { scenario, violations, steps, is_undecided: !is_decided, seen, successes }
         };
         let confirmed = || {
             let first = judged(&scenario);
-            if !scenario.is_swarmed() || first.violations.iter().all(|it| it.is_safety) {
+            if first.violations.iter().all(|it| it.is_safety) {
                 return first;
             }
-            // A correct protocol may need long to recover from the faults of swarm testing.
-            judged(&scenario.settling(PATIENCE).steps(20 * first.steps + 100_000))
+            let longer = match trial {
+                Trial::Healthy | Trial::Minority => scenario.prolonged(patience),
+                _ => scenario.clone(),
+            };
+            let growth = 20.0 + 8.0 * patience / (scenario.end() + scenario.waits().1);
+            judged(&longer.settling_for(patience).steps(growth as u64 * first.steps + 100_000))
         };
         catch_unwind(AssertUnwindSafe(confirmed)).unwrap_or_else(|payload| {
             let violations = vec![Violation::told(PANICS, 0.0, panicked(payload))];
-            Judged { scenario: None, violations, steps: BUDGET }
+            Judged { violations, steps: BUDGET, ..Judged::default() }
         })
     }
 }
 
-/// The time that a protocol gets to recover from the faults of swarm testing, in milliseconds.
-const PATIENCE: f64 = 5_000.0;
+/// A check is in doubt if more than one in so many histories is undecided.
+const UNDECIDED: usize = 10;
 
 /// Swarm testing ends when so many runs have violated safety properties. That is tested after each batch of runs.
 const ENOUGH: usize = 50;
@@ -144,12 +183,16 @@ const BUDGET: u64 = 800_000;
 const FURTHER: usize = 4_000;
 
 /// The result of a run.
+#[derive(Default)]
 struct Judged {
     /// The scenario of a run that fails, unless the protocol panicked outside its handlers.
     scenario: Option<Scenario>,
     /// The violations, the earliest first.
     violations: Vec<Violation>,
     steps: u64,
+    is_undecided: bool,
+    seen: Seen,
+    successes: Successes,
 }
 
 type Run<'a> = &'a (dyn Fn(Trial, usize) -> Judged + Sync);
@@ -162,17 +205,20 @@ struct Search {
     /// The number of runs that have violated a safety property.
     unsafe_runs: usize,
     steps: u64,
+    undecided: usize,
+    seen: Seen,
+    successes: Successes,
 }
 
 impl Search {
-    fn of(fuzzer: &Fuzzer, run: Run) -> Self {
+    fn of(fuzzer: &Fuzzer, run: Run, budget: u64) -> Self {
         let mut search = Self::default();
         for trial in Trial::ALL {
             let (planned, more) = trial.runs(fuzzer);
             let mut tried = Tried { trial, runs: 0, wrong: 0 };
             let mut goes_on = search.batch(&mut tried, 0..planned, run);
             while goes_on && search.is_promising() {
-                let has_time = trial == Trial::Everything && more > 0 && search.steps < BUDGET;
+                let has_time = trial == Trial::Everything && more > 0 && search.steps < budget;
                 let all = planned + more + if has_time { FURTHER } else { 0 };
                 if tried.runs >= all {
                     break;
@@ -216,8 +262,12 @@ impl Search {
         last == usize::MAX
     }
 
-    fn add(&mut self, trial: Trial, Judged { scenario, violations, steps }: Judged) {
+    fn add(&mut self, trial: Trial, judged: Judged) {
+        let Judged { scenario, violations, steps, is_undecided, seen, successes } = judged;
         self.steps += steps;
+        self.undecided += usize::from(is_undecided);
+        self.seen |= seen;
+        self.successes.join(successes);
         self.unsafe_runs += usize::from(violations.iter().any(|it| it.is_safety));
         for (place, violation) in violations.into_iter().enumerate() {
             let (scenario, leads) = (scenario.clone(), usize::from(place == 0));
@@ -232,8 +282,8 @@ impl Search {
 }
 
 impl ReplicaCheck {
-    /// Whether all properties held in every run.
+    /// Whether all properties held in every run, and the runs leave no [`doubt`](ReplicaCheck::doubt).
     pub fn holds(&self) -> bool {
-        self.mistakes.is_empty()
+        self.mistakes.is_empty() && self.doubt.is_none()
     }
 }

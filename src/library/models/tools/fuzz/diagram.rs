@@ -6,10 +6,9 @@ use crate::cluster::{Arrow, LogChange, SpaceTime};
 const MOST: usize = 56;
 
 /// The steps from a request on, up to the client's timeout at most.
-pub(super) fn from_request(mut run: SpaceTime, invoked: f64) -> SpaceTime {
-    const TIMEOUT: f64 = 200.0;
+pub(super) fn from_request(mut run: SpaceTime, invoked: f64, timeout: f64) -> SpaceTime {
     run.messages.retain(|it| it.from != it.to && it.sent >= invoked);
-    let end = run.messages.get(MOST).map_or(f64::INFINITY, |it| it.sent).min(invoked + TIMEOUT);
+    let end = run.messages.get(MOST).map_or(f64::INFINITY, |it| it.sent).min(invoked + timeout);
     run.messages.truncate(MOST);
     // Each process begins in the state that it has reached.
     let state = |process: usize| {

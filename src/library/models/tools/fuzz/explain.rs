@@ -28,23 +28,34 @@ enum Model {
     Causal(BadPattern, Vec<usize>),
 }
 
+/// The checker has reached its limit.
+pub(crate) struct Undecided;
+
 pub(super) fn not_linearizable<O: Workload>(
     checker: ConsistencyChecker,
     history: &HistoryOf<O>,
-) -> Option<Inconsistency> {
-    let Verdict::Violation(found) = checker.check(&O::default(), history) else { return None };
-    let model = Model::Linearizable(found.prefix);
-    Some(Inconsistency { operation: found.unplaced, at: found.at, model })
+) -> Result<Option<Inconsistency>, Undecided> {
+    match checker.check(&O::default(), history) {
+        Verdict::Linearizable { .. } => Ok(None),
+        Verdict::Violation(found) => {
+            let model = Model::Linearizable(found.prefix);
+            Ok(Some(Inconsistency { operation: found.unplaced, at: found.at, model }))
+        }
+        Verdict::Unknown { .. } => Err(Undecided),
+    }
 }
 
 pub(super) fn not_sequential<O: Workload>(
     checker: ConsistencyChecker,
     history: &HistoryOf<O>,
-) -> Option<Inconsistency> {
-    let Sequential::Violation { stuck, .. } = checker.sequential(&O::default(), history) else {
-        return None;
-    };
-    Some(among::<O>(history, stuck.clone(), Model::Sequential(stuck)))
+) -> Result<Option<Inconsistency>, Undecided> {
+    match checker.sequential(&O::default(), history) {
+        Sequential::Consistent { .. } => Ok(None),
+        Sequential::Violation { stuck, .. } => {
+            Ok(Some(among::<O>(history, stuck.clone(), Model::Sequential(stuck))))
+        }
+        Sequential::Unknown { .. } => Err(Undecided),
+    }
 }
 
 pub(super) fn not_causal<O: Workload>(history: &HistoryOf<O>) -> Option<Inconsistency> {
@@ -161,7 +172,7 @@ fn expected<O: Workload>(history: &HistoryOf<O>, operation: usize) -> Vec<String
 }
 
 /// A list such as "a, b and c". A long list ends with the number of the other items.
-fn listed(mut items: Vec<String>, conjunction: &str) -> String {
+pub(crate) fn listed(mut items: Vec<String>, conjunction: &str) -> String {
     if items.len() > LISTED + 1 {
         let others = items.drain(LISTED..).count();
         items.push(format!("{others} others"));

@@ -10,6 +10,7 @@ mod promises;
 mod report;
 mod search;
 mod shrink;
+mod successes;
 mod trial;
 mod violations;
 
@@ -22,4 +23,9 @@ pub use search::{Finding, fuzz, wrong};
 pub use shrink::{Shrunk, shrink};
 pub use trial::Trial;
 
+pub(crate) use check_replica::Tested;
+pub(crate) use explain::{Undecided, listed};
+pub(crate) use report::{Lack, Shown};
 pub(crate) use shrink::shortened;
+pub(crate) use successes::Successes;
+pub(crate) use violations::{ANSWERED, AVAILABLE, RECOVERS};

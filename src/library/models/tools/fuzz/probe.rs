@@ -1,7 +1,10 @@
-//! Finds out, in runs without faults, what a protocol supports.
+//! Finds out, in a few runs, how fast a protocol is and what it supports.
 
+use super::promises::Fuzzer;
 use super::search::panicked;
-use crate::cluster::{Indexes, Outcome, Protocol, REPLACED, Scenario, Workload};
+use crate::cluster::{
+    Indexes, Outcome, Pace, Protocol, REPLACED, Scenario, Swarm, Theme, Timers, Workload,
+};
 use pillars_core::sim::{Distribution, Rng};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -14,18 +17,40 @@ pub(super) struct Abilities {
     pub conditional: bool,
     /// Whether the nodes fall silent without requests, as those of Paxos do, while those of Raft elect a leader.
     pub needs_requests: bool,
+    /// Whether the protocol has promises of progress of its own.
+    pub owes: bool,
+    timers: Timers,
+    /// The pace of all runs, if the protocol consists of replicas.
+    only_pace: Option<Pace>,
 }
 
 impl Abilities {
-    pub fn of<O: Workload>(protocol: &dyn Protocol<O>, roles: &[usize]) -> Self {
-        // Messages keep their order, so even a faulty protocol has no reason to delete entries.
+    pub fn of<O: Workload>(protocol: &dyn Protocol<O>, roles: &[usize], fuzzer: &Fuzzer) -> Self {
         let nodes = roles.iter().sum();
-        let calm = Scenario::nodes(nodes).latency(Distribution::deterministic(1.0));
-        let calm = calm.roles(roles.to_vec()).steps(40_000 * nodes as u64).caught();
+        let base = Scenario::nodes(nodes).roles(roles.to_vec()).caught();
         // The trials report a panic.
         let run = |scenario: Scenario| {
             catch_unwind(AssertUnwindSafe(|| protocol.run(&scenario, 0))).map_err(panicked).ok()
         };
+        let timers_in = |scenario: Scenario, pace: Pace| {
+            let short = scenario.think(100.0).steps(4_000 * nodes as u64).measuring_timers();
+            run(fuzzer.fitted(short, pace)).map(|it| it.watched.timers).unwrap_or_default()
+        };
+        let (timers, only_pace) = if protocol.has_replicas() {
+            let timers = timers_in(base.clone(), Pace::PLAIN);
+            (timers, Some(timers.rough_pace()))
+        } else {
+            let swarmed = |pace, seed| {
+                let random = &mut Rng::new(seed, 0, "probe");
+                let swarm =
+                    Swarm::draw(Theme::Mixed, &|kind| seed > 0 && fuzzer.allows(kind), random);
+                timers_in(base.clone().swarmed(fuzzer.restrained(swarm)).seed(seed), pace)
+            };
+            (Timers::measure(&swarmed), None)
+        };
+        // Messages keep their order, so even a faulty protocol has no reason to delete entries.
+        let calm = base.latency(Distribution::deterministic(1.0)).steps(40_000 * nodes as u64);
+        let run = |it: Scenario| run(it.paced(only_pace.unwrap_or(timers.coarse_pace())));
         let busy = calm.clone().think(5.0).until(1_500.0).audited(Indexes::Exact);
         let is_shifted = |it: Outcome<O>| it.broken.is_some_and(|it| it.property == REPLACED);
         let indexes = match run(busy).is_some_and(is_shifted) {
@@ -37,7 +62,18 @@ impl Abilities {
         let exist = O::conditional(0, 1, &mut Rng::new(0, 0, "probe")).is_some();
         let mixed = calm.clients(1).think(5.0).until(2_000.0).reads(0.0).conditional(0.5);
         let conditional = exist && run(mixed).is_some_and(|it| has_conditions(&it));
-        Self { indexes, conditional, needs_requests }
+        Self { indexes, conditional, needs_requests, owes: protocol.owes(), timers, only_pace }
+    }
+
+    /// Draws the pace of a run.
+    pub fn pace(&self, random: &mut Rng) -> Pace {
+        self.only_pace.unwrap_or_else(|| self.timers.pace(random))
+    }
+
+    /// The milliseconds that the protocol gets to make progress in a run at this pace, before its lack is reported.
+    pub fn patience(&self, pace: Pace) -> f64 {
+        const UNITS: f64 = 5_000.0;
+        self.only_pace.map_or_else(|| self.timers.patience(pace, UNITS), |it| UNITS * it.unit)
     }
 }
 

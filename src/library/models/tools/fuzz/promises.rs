@@ -1,8 +1,12 @@
 //! What a protocol promises, and under which faults.
 
-use super::explain::{Inconsistency, not_causal, not_linearizable, not_sequential};
-use crate::cluster::{FaultKind, Workload};
+use super::explain::{Inconsistency, Undecided, not_causal, not_linearizable, not_sequential};
+use crate::cluster::{FaultKind, Pace, Scenario, Swarm, Workload};
 use crate::consistency::{ConsistencyChecker, History};
+use pillars_core::sim::Distribution;
+
+/// The checker for the many histories of a search, which gives up sooner than usual.
+pub(super) const CHECKER: ConsistencyChecker = ConsistencyChecker::new().limit(100_000);
 
 /// The consistency model that the clients' history must satisfy.
 ///
@@ -68,7 +72,7 @@ impl Consistency {
         history: &History<O::Call, O::Reply>,
     ) -> Option<String> {
         self.must_apply::<O>();
-        let found = self.inconsistency::<O>(ConsistencyChecker::new(), history)?;
+        let found = self.inconsistency::<O>(ConsistencyChecker::new(), history).ok()??;
         let client =
             |operation: usize| format!("client {}", history.operations()[operation].process);
         Some(found.told::<O>(history, &client, None))
@@ -79,7 +83,15 @@ impl Consistency {
         self,
         history: &History<O::Call, O::Reply>,
     ) -> Option<usize> {
-        self.inconsistency::<O>(ConsistencyChecker::new(), history).map(|it| it.operation)
+        self.inconsistency::<O>(ConsistencyChecker::new(), history).ok()?.map(|it| it.operation)
+    }
+
+    /// Whether a history satisfies the model so far, if a short check can tell.
+    pub(crate) fn admits<O: Workload>(
+        self,
+        history: &History<O::Call, O::Reply>,
+    ) -> Result<bool, Undecided> {
+        Ok(self.inconsistency::<O>(CHECKER, history)?.is_none())
     }
 
     /// The operations of a history that violate the model, if it is a safety property and the checker finds some.
@@ -87,19 +99,20 @@ impl Consistency {
         self,
         checker: ConsistencyChecker,
         history: &History<O::Call, O::Reply>,
-    ) -> Option<Inconsistency> {
+    ) -> Result<Option<Inconsistency>, Undecided> {
         match self {
             Self::Linearizable | Self::StrictlySerializable => {
                 not_linearizable::<O>(checker, history)
             }
             Self::Sequential => not_sequential::<O>(checker, history),
-            Self::Causal => not_causal::<O>(history),
-            Self::Eventual | Self::Unchecked => None,
+            Self::Causal => Ok(not_causal::<O>(history)),
+            Self::Eventual | Self::Unchecked => Ok(None),
         }
     }
 }
 
-/// When requests must be answered. Each level includes those before it.
+/// Under which faults a protocol must make progress. Each level includes those before it. It applies to
+/// requests, and to a system's `eventually`, `leads_to`, `at_end` and `answers_every_call`.
 ///
 /// ```
 /// # use pillars_state::protocols::Abd;
@@ -109,11 +122,11 @@ impl Consistency {
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Liveness {
-    /// No request needs an answer.
+    /// No request needs an answer. Other promises of progress must be kept once the faults are over.
     NotRequired,
     /// Requests are answered in runs without faults.
     WithoutFaults,
-    /// Requests are answered again once the faults are over.
+    /// A new request of each kind succeeds once the faults are over and the nodes have settled.
     AfterFaults,
     /// Requests are answered even while a minority of each role is down.
     WithMinorityDown,
@@ -176,5 +189,39 @@ impl Fuzzer {
     /// Whether faults of this kind may occur.
     pub(crate) fn allows(&self, kind: FaultKind) -> bool {
         !self.excluded.contains(&kind)
+    }
+
+    /// Whether each link delivers its messages in order.
+    pub(crate) fn is_ordered(&self) -> bool {
+        !self.allows(FaultKind::Reordering)
+    }
+
+    /// Whether no fault can hold a message back until a later timer fires.
+    pub(crate) fn timers_wait(&self) -> bool {
+        let holds_back = self.allows(FaultKind::Partition) && !self.allows(FaultKind::Loss);
+        !(self.allows(FaultKind::Delay) || self.allows(FaultKind::Pause) || holds_back)
+    }
+
+    /// The faults under which the promises of progress that a protocol states must be kept.
+    pub(crate) fn stated_liveness(&self) -> Liveness {
+        match self.liveness {
+            Liveness::NotRequired => Liveness::AfterFaults,
+            level => level,
+        }
+    }
+
+    /// The faults of a swarm, as far as the links and timers allow them.
+    pub(super) fn restrained(&self, swarm: Swarm) -> Swarm {
+        let swarm = if self.is_ordered() { swarm.in_order() } else { swarm };
+        if self.timers_wait() { swarm.with_quick_disks() } else { swarm }
+    }
+
+    /// A scenario at a pace, with the links, timers and restarts that the protocol assumes.
+    pub(super) fn fitted(&self, mut scenario: Scenario, pace: Pace) -> Scenario {
+        if self.timers_wait() {
+            let bounded = || Distribution::uniform(0.0, 1.0);
+            scenario = scenario.latency(bounded()).disk(bounded());
+        }
+        scenario.ordered(self.is_ordered()).restarting(self.allows(FaultKind::Restart)).paced(pace)
     }
 }

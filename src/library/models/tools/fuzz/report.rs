@@ -31,6 +31,24 @@ const MOST_LANES: usize = 9;
 /// The number of steps that may be replayed to shrink a run.
 const EFFORT: usize = 1_000_000;
 
+/// The units of time after the end of the faults by which the last old messages have arrived.
+const FINALE: f64 = 300.0;
+
+/// The run that shows a mistake.
+pub(crate) struct Shown {
+    pub schedule: Schedule,
+    pub lack: Option<Lack>,
+}
+
+/// A lack of progress.
+pub(crate) struct Lack {
+    /// The numbers of the requests that show it.
+    pub requests: Vec<usize>,
+    /// A time after the last fault, in milliseconds, and whether the faults lose messages.
+    pub calm: f64,
+    pub loses: bool,
+}
+
 /// The runs that violate a property, and the one that is reported.
 pub(super) struct Case {
     pub trial: Trial,
@@ -61,7 +79,7 @@ impl Case {
         &self,
         fuzzer: &Fuzzer,
         protocol: &dyn Protocol<O>,
-    ) -> (Mistake, Option<Schedule>) {
+    ) -> (Mistake, Option<Shown>) {
         let Self { trial, violation, runs, .. } = self;
         let property = violation.property;
         let mistake = |what: String, run: SpaceTime, logs: Vec<LogChange>| Mistake {
@@ -83,11 +101,12 @@ impl Case {
             let fails = |outcome: &Outcome<O>, steps: &Schedule| {
                 (fuzzer.allows(FaultKind::Loss) || !steps.has_gaps)
                     && judge.violates(property, outcome)
+                    && protocol.admits(steps)
             };
             schedule = shortened(whole.until(violation.at), protocol, EFFORT, &fails).0;
         }
         let (outcome, run, schedule) = protocol.follow(&schedule, true);
-        let violations = judge.violations(&outcome);
+        let (violations, _) = judge.violations(&outcome);
         let Some(place) = violations.iter().position(|it| it.property == property) else {
             let what = "a run fails, but not when it is repeated; a replica must take the time and \
                         random numbers only from the simulation, and must not iterate over a hash table";
@@ -104,10 +123,15 @@ impl Case {
             what += &format!("{stop} Most of the messages are {kind}");
         }
         let run = match shown.operation().filter(|_| !shown.is_safety) {
-            Some(operation) => from_request(run, outcome.history.operations()[operation].invoked),
+            Some(it) => {
+                from_request(run, outcome.history.operations()[it].invoked, scenario.waits().0)
+            }
             None => essentials(run, &outcome.logs, shown.at, fuzzer.allows(FaultKind::Loss)),
         };
-        (mistake(what, run, outcome.logs), Some(schedule))
+        let loses = !matches!(trial, Trial::Healthy | Trial::Minority);
+        let calm = shown.at - scenario.waits().1 + FINALE * scenario.pace().unit;
+        let lack = (!shown.is_safety).then(|| Lack { requests: shown.operations(), calm, loses });
+        (mistake(what, run, outcome.logs), Some(Shown { schedule, lack }))
     }
 }
 

@@ -1,4 +1,4 @@
-//! The kinds of fault with which a replica is tested, and their scenarios.
+//! The kinds of fault with which a replica is tested, and their scenarios. Times are in the units of a run's pace.
 
 use super::nemesis::Nemesis;
 use super::probe::Abilities;
@@ -118,10 +118,13 @@ impl Trial {
     ) -> Scenario {
         let nodes = roles.iter().sum();
         let seed = fuzzer.seed.wrapping_mul(1_000_003).wrapping_add(run as u64);
-        let is_whole = self == Self::Minority || self.kinds().iter().all(|it| fuzzer.allows(*it));
+        // The partitions of planned runs lose messages.
+        let loses = self.kinds().contains(&FaultKind::Partition).then_some(&FaultKind::Loss);
+        let is_whole =
+            self == Self::Minority || self.kinds().iter().chain(loses).all(|it| fuzzer.allows(*it));
         let mut scenario = match run < self.runs(fuzzer).0 && is_whole {
             true => self
-                .planned(fuzzer, roles, seed)
+                .planned(fuzzer, roles, seed, abilities)
                 .seed(seed)
                 .settling(1_000.0)
                 .steps(20_000 * nodes as u64),
@@ -130,7 +133,13 @@ impl Trial {
         if !fuzzer.allows(FaultKind::ClockDrift) {
             scenario = (0..nodes).fold(scenario, |it, node| it.clock(node, 0.0, 0.0));
         }
-        let scenario = scenario.roles(roles.to_vec()).restarting(fuzzer.allows(FaultKind::Restart));
+        scenario =
+            fuzzer.fitted(scenario, abilities.pace(&mut Rng::new(seed, self as u64, "pace")));
+        // A protocol's own promises are judged at the end of the run, so the minority stays down.
+        if self == Self::Minority && abilities.owes {
+            scenario = scenario.restarting(false);
+        }
+        let scenario = scenario.roles(roles.to_vec()).with_final_changes(abilities.conditional);
         scenario.audited(abilities.indexes).caught()
     }
 
@@ -140,7 +149,7 @@ impl Trial {
         let random = &mut Rng::new(seed, self as u64, "swarm");
         let allows = |kind: FaultKind| self.kinds().contains(&kind) && fuzzer.allows(kind);
         let theme = self.themes()[random.below(self.themes().len())];
-        let mut swarm = Swarm::draw(theme, &allows, random);
+        let mut swarm = fuzzer.restrained(Swarm::draw(theme, &allows, random));
         swarm.needs_requests = abilities.needs_requests;
         let (until, think) = match theme {
             Theme::Outage => (2_500.0..4_000.0, [RARELY; 3]),
@@ -197,11 +206,18 @@ impl Trial {
     }
 
     /// A scenario with faults on a schedule, or with an adversary that follows one strategy.
-    fn planned(self, fuzzer: &Fuzzer, roles: &[usize], seed: u64) -> Scenario {
+    fn planned(
+        self,
+        fuzzer: &Fuzzer,
+        roles: &[usize],
+        seed: u64,
+        abilities: Abilities,
+    ) -> Scenario {
         let nodes = roles.iter().sum();
         let calm = Scenario::nodes(nodes).keys(2).think(10.0);
         let has_latecomers = roles.len() == 1
             && nodes >= 3
+            && !abilities.owes
             && [FaultKind::Restart, FaultKind::ClockDrift].iter().all(|it| fuzzer.allows(*it));
         let nemesis = Nemesis::new(nodes);
         match self {
@@ -217,7 +233,9 @@ impl Trial {
                 for &size in roles {
                     let first = random.below(size);
                     for node in 0..(size - 1) / 2 {
-                        scenario = scenario.crash(start + (first + node) % size, 0.0..2_000.0);
+                        let from =
+                            if abilities.owes { log_uniform(0.1, 600.0, &mut random) } else { 0.0 };
+                        scenario = scenario.crash(start + (first + node) % size, from..2_000.0);
                     }
                     start += size;
                 }
@@ -256,5 +274,5 @@ impl Trial {
 /// The maximum drift of a clock: 0.2 lets a clock run 20 % fast or slow.
 const DRIFT: f64 = 0.2;
 
-/// A think time so long that clients send requests only when the adversary makes them, in milliseconds.
+/// A think time so long that clients send requests only when the adversary makes them.
 const RARELY: f64 = 1e9;

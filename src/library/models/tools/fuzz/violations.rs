@@ -1,18 +1,17 @@
 //! The promises by which the fuzzer judges a single run.
 
-use super::explain::Inconsistency;
-use super::promises::{Consistency, Fuzzer, Liveness};
+use super::explain::{Inconsistency, Undecided};
+use super::promises::{CHECKER, Consistency, Fuzzer, Liveness};
 use super::trial::Trial;
-use crate::cluster::{Asked, FLOODS, FaultKind, Outcome, REPLACED, RETURNS, Scenario, Workload};
-use crate::consistency::{ConsistencyChecker, Operation};
+use crate::cluster::{
+    Asked, Broken, Debt, FLOODS, FaultKind, Outcome, REPLACED, RETURNS, Scenario, Workload,
+};
+use crate::consistency::Operation;
 use pillars_core::sorting::SharedSort as _;
 
-const ANSWERED: &str = "all requests are answered while nothing is wrong";
-const AVAILABLE: &str = "requests are answered while a minority of the nodes is down";
-const RECOVERS: &str = "requests are answered again once the faults are over";
-
-/// The checker of histories. One that needs more configurations than this counts as consistent.
-const CHECKER: ConsistencyChecker = ConsistencyChecker::new().limit(100_000);
+pub(crate) const ANSWERED: &str = "all requests are answered while nothing is wrong";
+pub(crate) const AVAILABLE: &str = "requests are answered while a minority of the nodes is down";
+pub(crate) const RECOVERS: &str = "requests are answered again once the faults are over";
 
 /// A property that a run violates.
 pub(super) struct Violation {
@@ -33,6 +32,8 @@ enum Evidence {
     /// Two final reads that have got different replies.
     Disagreement(usize, usize),
     Unanswered(usize),
+    /// A promise about the nodes' states that has come due and has not been kept.
+    Owed(Debt),
 }
 
 impl Violation {
@@ -51,15 +52,18 @@ impl Violation {
         matches!(self.property, RETURNS | FLOODS)
     }
 
-    /// The operation that violates the property, if one does.
-    pub fn operation(&self) -> Option<usize> {
+    /// The operations that violate the property.
+    pub fn operations(&self) -> Vec<usize> {
         match &self.evidence {
-            Evidence::Told(_) => None,
-            Evidence::Inconsistent(found) => Some(found.operation),
-            Evidence::Disagreement(operation, _) | Evidence::Unanswered(operation) => {
-                Some(*operation)
-            }
+            Evidence::Told(_) | Evidence::Owed(_) => vec![],
+            Evidence::Inconsistent(found) => vec![found.operation],
+            Evidence::Disagreement(one, other) => vec![*one, *other],
+            Evidence::Unanswered(operation) => vec![*operation],
         }
+    }
+
+    pub fn operation(&self) -> Option<usize> {
+        self.operations().first().copied()
     }
 
     /// The violation in words, followed by its `cause`: an earlier violation in the run. `nodes` are the names of the nodes,
@@ -87,6 +91,9 @@ impl Violation {
                     if operations[*late].has_failed() { "is refused, so it gets" } else { "gets" };
                 format!("{who} asks at {at} ms and {gets} no answer")
             }
+            Evidence::Owed(Debt { since, states, .. }) => {
+                format!("it is due from {} ms on, but the run ends with {states}", time(*since))
+            }
         };
         // What happens after a client has given up is not the reason why it got no answer.
         let end = self.operation().map_or(self.at, |it| operations[it].ended);
@@ -111,28 +118,66 @@ pub(super) struct Judge<'a> {
 }
 
 impl Judge<'_> {
-    /// The violations in a run, the earliest first.
-    pub fn violations<O: Workload>(&self, outcome: &Outcome<O>) -> Vec<Violation> {
+    /// The violations in a run, the earliest first, and whether the checker has decided its history.
+    pub fn violations<O: Workload>(&self, outcome: &Outcome<O>) -> (Vec<Violation>, bool) {
         let broken = outcome.broken.as_ref();
         let broken = broken.map(|it| Violation::told(it.property, it.at, it.what.clone()));
+        let inconsistent = self.inconsistent(outcome);
+        let is_decided = inconsistent.is_ok();
         let mut all: Vec<Violation> =
-            [broken, self.inconsistent(outcome)].into_iter().flatten().collect();
+            broken.into_iter().chain(inconsistent.ok().flatten()).collect();
         all.order_by(|a, b| a.at.total_cmp(&b.at));
-        all.extend([self.unanswered(outcome), self.disagreement(outcome)].into_iter().flatten());
-        all
+        // A run that a violation has ended says nothing about what was still due.
+        let is_cut = |it: &Broken| it.property != REPLACED || outcome.settled.is_infinite();
+        if self.faults_end() && !outcome.broken.as_ref().is_some_and(is_cut) {
+            all.extend(self.unanswered(outcome));
+            all.extend(self.owed(outcome));
+            all.extend(self.disagreement(outcome));
+        }
+        (all, is_decided)
     }
 
     /// Whether a run violates this safety property.
     pub fn violates<O: Workload>(&self, property: &str, outcome: &Outcome<O>) -> bool {
         outcome.broken.as_ref().is_some_and(|it| it.property == property)
-            || property == self.fuzzer.consistency.name() && self.inconsistent(outcome).is_some()
+            || property == self.fuzzer.consistency.name()
+                && matches!(self.inconsistent(outcome), Ok(Some(_)))
     }
 
-    fn inconsistent<O: Workload>(&self, outcome: &Outcome<O>) -> Option<Violation> {
+    fn inconsistent<O: Workload>(
+        &self,
+        outcome: &Outcome<O>,
+    ) -> Result<Option<Violation>, Undecided> {
         let model = self.fuzzer.consistency;
-        let found = model.inconsistency::<O>(CHECKER, &outcome.history)?;
-        let (at, evidence) = (found.at, Evidence::Inconsistent(found));
-        Some(Violation { property: model.name(), at, is_safety: true, has_loss: false, evidence })
+        Ok(model.inconsistency::<O>(CHECKER, &outcome.history)?.map(|found| {
+            let (at, evidence) = (found.at, Evidence::Inconsistent(found));
+            Violation { property: model.name(), at, is_safety: true, has_loss: false, evidence }
+        }))
+    }
+
+    /// The promise about requests that applies to the trial, and the level from which it is made.
+    const fn level(&self) -> (&'static str, Liveness) {
+        match self.trial {
+            Trial::Healthy => (ANSWERED, Liveness::WithoutFaults),
+            Trial::Minority => (AVAILABLE, Liveness::WithMinorityDown),
+            _ => (RECOVERS, Liveness::AfterFaults),
+        }
+    }
+
+    /// The protocol's own promises of progress that have been due for half of the time to settle.
+    fn owed<O: Workload>(&self, outcome: &Outcome<O>) -> Vec<Violation> {
+        let (_, settling) = self.scenario.waits();
+        let is_promised = self.fuzzer.stated_liveness() >= self.level().1;
+        let mut all: Vec<Violation> = vec![];
+        for debt in &outcome.watched.debts {
+            let is_overdue = is_promised && debt.since <= outcome.settled - settling / 2.0;
+            if is_overdue && all.iter().all(|it| it.property != debt.promise) {
+                let evidence =
+                    debt.request.map_or(Evidence::Owed(debt.clone()), Evidence::Unanswered);
+                all.push(lack(debt.promise, outcome, evidence));
+            }
+        }
+        all
     }
 
     /// Whether the faults of the run come to an end. In some planned runs, messages are lost until the very end, and a
@@ -154,12 +199,14 @@ impl Judge<'_> {
 
     /// Two final reads that contradict eventual consistency, if there are any.
     fn disagreement<O: Workload>(&self, outcome: &Outcome<O>) -> Option<Violation> {
-        if self.fuzzer.consistency != Consistency::Eventual || !self.faults_end() {
+        if self.fuzzer.consistency != Consistency::Eventual {
             return None;
         }
         let operations = outcome.history.operations();
-        let is_read = |it: &usize| outcome.asked[*it].is_final && operations[*it].reply().is_some();
-        let reads: Vec<usize> = (0..operations.len()).filter(is_read).collect();
+        let (reads, all) = (O::read_all(self.scenario.key_count()), 0..operations.len());
+        let is_read = |it: &Operation<_, _>| it.reply().is_some() && reads.contains(&it.call);
+        let finals = all.filter(|it| outcome.asked[*it].is_final);
+        let reads: Vec<usize> = finals.filter(|it| is_read(&operations[*it])).collect();
         let differ = |one: &Operation<_, _>, other: &Operation<_, _>| {
             one.call == other.call && one.end != other.end
         };
@@ -171,29 +218,17 @@ impl Judge<'_> {
 
     /// A request that must be answered and is not, if there is one.
     fn unanswered<O: Workload>(&self, outcome: &Outcome<O>) -> Option<Violation> {
-        let (property, level) = match self.trial {
-            Trial::Healthy => (ANSWERED, Liveness::WithoutFaults),
-            Trial::Minority => (AVAILABLE, Liveness::WithMinorityDown),
-            _ => (RECOVERS, Liveness::AfterFaults),
-        };
-        if self.fuzzer.liveness < level || !self.faults_end() {
+        let (property, level) = self.level();
+        if self.fuzzer.liveness < level {
             return None;
         }
-        // A run that a violation has ended says nothing about the requests that were still open.
-        if outcome
-            .broken
-            .as_ref()
-            .is_some_and(|it| it.property != REPLACED || outcome.settled.is_infinite())
-        {
-            return None;
-        }
-        let (scenario, operations) = (self.scenario, outcome.history.operations());
-        // Without recovery, only requests from 600 to 200 ms before the end must be answered. The cluster has had time for
-        // several elections by then, and still has time to answer before the faults end.
-        let end = scenario.end();
+        let operations = outcome.history.operations();
+        // Without recovery, only requests from three timeouts to one before the end must be answered. The cluster has had
+        // time for several elections by then, and still has time to answer before the faults end.
+        let (end, (timeout, _)) = (self.scenario.end(), self.scenario.waits());
         let is_due = |(it, asked): &(&Operation<_, _>, &Asked)| match property {
             RECOVERS => asked.is_final,
-            _ => (end - 600.0..end - 200.0).contains(&it.invoked),
+            _ => (end - 3.0 * timeout..end - timeout).contains(&it.invoked),
         };
         let due = || operations.iter().zip(&outcome.asked).enumerate().filter(|it| is_due(&it.1));
         // A node that is down refuses its clients, so refusals count against availability only if no request is answered.

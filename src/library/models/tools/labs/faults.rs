@@ -7,6 +7,9 @@ use std::ops::Range;
 /// The number of clients in a simulated run. They are the first nodes.
 pub(super) const CLIENTS: usize = 4;
 
+/// The number of clients in a crowd. Their calls can fill more than one batch of entries at a leader that is cut off.
+pub(super) const CROWD: usize = 40;
+
 /// A time that no run reaches, in milliseconds.
 pub(super) const NEVER: f64 = 1e9;
 

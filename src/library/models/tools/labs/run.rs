@@ -2,11 +2,14 @@
 
 use super::budget::{Budget, Figure};
 use super::faults::Layout;
-use crate::actor::{Replay, Service, Simulation, System};
-use crate::cluster::{FLOODS, Load, Outcome, Protocol, RETURNS, Scenario, Schedule};
+use crate::actor::{EVERY_CALL, Replay, Service, Simulation, System};
+use crate::cluster::{
+    FLOODS, Indexes, Load, Outcome, Pace, Protocol, RETURNS, Scenario, Schedule, Timers,
+};
 use crate::consistency::History;
 use crate::fuzz::shortened;
 use pillars_core::number::grouped;
+use pillars_core::sim::Rng;
 
 /// The time in which all calls must be answered once the final reads have begun, in milliseconds.
 const RECOVERY: f64 = 5_000.0;
@@ -22,7 +25,6 @@ const EXPLAINED: usize = 150;
 /// A report follows a call without an answer for so many milliseconds after it should have got one.
 const FOLLOWED: f64 = 600.0;
 
-const ANSWERED: &str = "every call is answered";
 const CHEAP: &str = "the solution keeps to its budget";
 const INDEPENDENT: &str = "nodes share nothing but messages";
 
@@ -63,6 +65,8 @@ pub(super) struct Run<O: Service> {
     /// The clients whose calls need no answer.
     pub excused: Vec<usize>,
     pub budget: Option<Budget>,
+    /// Whether its faults last in proportion to the solution's timers. The others have times that the handout states.
+    pub is_paced: bool,
 }
 
 /// What a run has shown.
@@ -83,8 +87,32 @@ pub(super) enum Flaw {
 
 impl<O: Service> Run<O> {
     pub fn new(scenario: Scenario, load: Load<O::Call>, story: &str) -> Self {
-        let scenario = scenario.patient(RECOVERY).steps(STEPS).caught();
-        Self { scenario, load, story: story.to_owned(), excused: vec![], budget: None }
+        let scenario = scenario.patient(RECOVERY).steps(STEPS).audited(Indexes::Exact).caught();
+        Self {
+            scenario,
+            load,
+            story: story.to_owned(),
+            excused: vec![],
+            budget: None,
+            is_paced: false,
+        }
+    }
+
+    /// The same run at the pace of a solution's timers, if it follows them. Calls never get less time than usual.
+    pub fn paced(self, timers: &Timers, random: &mut Rng) -> Self {
+        if !self.is_paced {
+            return self;
+        }
+        let pace = timers.pace(random);
+        let patience = self.scenario.patience();
+        let scenario = self.scenario.paced(pace).patient(patience * pace.unit.max(1.0));
+        Self { scenario, ..self }
+    }
+
+    /// The solution's timers, as this run shows them at a pace.
+    pub fn timers(self, system: &System<O>, pace: Pace) -> Timers {
+        let scenario = self.scenario.clone().patient(0.0).steps(STEPS / 20).measuring_timers();
+        self.simulation(system).run(&scenario.paced(pace), 0).watched.timers
     }
 
     fn simulation<'a>(&self, system: &'a System<O>) -> Simulation<'a, O> {
@@ -149,8 +177,8 @@ impl<O: Service> Run<O> {
             return Failure::told(CHEAP, format!("it needs {over}. In this run {}", self.story));
         };
         let late = &outcome.history.operations()[late];
-        let [asked, end] =
-            [late.invoked, outcome.settled + RECOVERY].map(|it| grouped(it as usize));
+        let [asked, end] = [late.invoked, outcome.settled + self.scenario.patience()]
+            .map(|it| grouped(it as usize));
         let fate = match late.has_failed() {
             true => "is refused".to_owned(),
             false => format!("still has no answer at {end} ms, when the run ends"),
@@ -160,8 +188,11 @@ impl<O: Service> Run<O> {
             format!("{client} calls “{call}” at {asked} ms and {fate}. In this run {}", self.story);
         let has_faults = self.scenario.is_swarmed() || self.scenario.troubled().is_some();
         let due = if has_faults { late.invoked.max(self.scenario.end()) } else { late.invoked };
-        let run = whole().and_then(|it| simulation.replay(&it.until(due + FOLLOWED), SHOWN));
-        Failure { promise: ANSWERED, what, run }
+        let run = whole().and_then(|it| {
+            let until = due + FOLLOWED * self.scenario.pace().unit;
+            simulation.starved(&it.until(until), has_faults || self.scenario.loses(), SHOWN)
+        });
+        Failure { promise: EVERY_CALL, what, run }
     }
 
     /// Shrinks a run that breaks a safety property, if its steps are given, and describes it.

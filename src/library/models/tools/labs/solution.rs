@@ -1,7 +1,7 @@
 //! A solution: the actors of a lab in their roles.
 
 use super::calls::Calls;
-use super::faults::{CLIENTS, Layout};
+use super::faults::{CLIENTS, CROWD, Layout};
 use super::groups::NAMES;
 use super::objects::{ShardSpec, StoreSpec};
 use super::run::{Examination, inconsistency};
@@ -22,8 +22,8 @@ const CONTROLLER: &str = "controller";
 
 type Invariant = (&'static str, Arc<dyn Fn(&States) -> bool + Send + Sync>);
 
-/// Makes the system with so many servers in each group.
-type Make<O> = Box<dyn Fn(usize) -> System<O> + Send + Sync>;
+/// Makes the system with so many clients, and so many servers in each group.
+type Make<O> = Box<dyn Fn(usize, usize) -> System<O> + Send + Sync>;
 
 /// The actors of one of the five labs, with the stages by which they are judged. `pillars::labs::Lab`
 /// wraps it for cells, and describes the labs.
@@ -62,8 +62,8 @@ struct Typed<O: Object> {
     stages: Vec<Stage<O>>,
 }
 
-fn clients<C: Actor>(client: &C) -> System<C::Object> {
-    with_role(System::new(), CLIENT, CLIENTS, client)
+fn clients<C: Actor>(count: usize, client: &C) -> System<C::Object> {
+    with_role(System::new(), CLIENT, count, client)
 }
 
 fn with_role<A: Actor>(
@@ -87,7 +87,7 @@ impl Solution {
         C: Actor<Object = StoreSpec>,
         S: Actor<Object = StoreSpec, Message = C::Message>,
     {
-        let make = move |size| with_role(clients(&client), SERVER, size, &server);
+        let make = move |count, size| with_role(clients(count, &client), SERVER, size, &server);
         Self::of_store(1, Box::new(make))
     }
 
@@ -98,8 +98,8 @@ impl Solution {
         V: Actor<Object = StoreSpec, Message = C::Message>,
         S: Actor<Object = StoreSpec, Message = C::Message>,
     {
-        let make = move |size| {
-            let system = with_role(clients(&client), VIEW_SERVICE, 1, &view_service);
+        let make = move |count, size| {
+            let system = with_role(clients(count, &client), VIEW_SERVICE, 1, &view_service);
             with_role(system, SERVER, size, &server)
         };
         Self::of_store(2, Box::new(make))
@@ -111,7 +111,7 @@ impl Solution {
         C: Actor<Object = StoreSpec>,
         S: Actor<Object = StoreSpec, Message = C::Message>,
     {
-        let make = move |size| with_role(clients(&client), SERVER, size, &server);
+        let make = move |count, size| with_role(clients(count, &client), SERVER, size, &server);
         Self::of_store(3, Box::new(make))
     }
 
@@ -122,8 +122,8 @@ impl Solution {
         M: Actor<Object = ShardSpec, Message = C::Message>,
         S: Actor<Object = ShardSpec, Message = C::Message>,
     {
-        let make = move |size| {
-            let system = with_role(clients(&client), CONTROLLER, 1, &controller);
+        let make = move |count, size| {
+            let system = with_role(clients(count, &client), CONTROLLER, 1, &controller);
             with_groups(system, size, &server)
         };
         Self::of_shards(Box::new(make))
@@ -135,7 +135,7 @@ impl Solution {
         C: Actor<Object = TransactionSpec>,
         S: Actor<Object = TransactionSpec, Message = C::Message>,
     {
-        let make = move |size| with_groups(clients(&client), size, &server);
+        let make = move |count, size| with_groups(clients(count, &client), size, &server);
         Self::of_transactions(Box::new(make))
     }
 
@@ -202,11 +202,11 @@ impl Solution {
 }
 
 impl<O: Object> Typed<O> {
-    fn build(&self, servers: usize, all: &[Invariant]) -> (System<O>, Layout) {
+    fn build(&self, clients: usize, servers: usize, all: &[Invariant]) -> (System<O>, Layout) {
         let add = |system: System<O>, (name, holds): Invariant| {
             system.invariant(name, move |it| holds(it))
         };
-        let system = all.iter().cloned().fold((self.make)(servers), add);
+        let system = all.iter().cloned().fold((self.make)(clients, servers), add);
         let of = |names: &[&str]| -> Vec<_> {
             let roles = system.roles().iter().filter(|(name, _)| names.contains(&name.as_str()));
             roles.map(|(_, nodes)| nodes.clone()).collect()
@@ -222,7 +222,7 @@ impl<O: Object> Typed<O> {
     /// The system of the last trial, which has the lab's usual size.
     fn usual(&self) -> System<O> {
         let last = self.stages.iter().flat_map(|stage| &stage.trials).next_back();
-        self.build(last.map_or(1, |trial| trial.servers), &[]).0
+        self.build(CLIENTS, last.map_or(1, |trial| trial.servers), &[]).0
     }
 
     fn numbered(number: usize) -> O::Call {
@@ -237,11 +237,16 @@ impl<O: Object> Actors for Typed<O> {
     }
 
     fn judge(&self, stage: usize, invariants: &[Invariant], how: Examination) -> Judged {
-        self.stages[stage].judge(&|servers| self.build(servers, invariants), how)
+        self.stages[stage].judge(&|clients, servers| self.build(clients, servers, invariants), how)
     }
 
     fn replay(&self, servers: usize, invariants: &[Invariant], schedule: &str) -> Replay {
-        self.build(servers, invariants).0.replay(schedule)
+        // The servers are numbered after the clients, so their names tell whether those are a crowd.
+        let (crowded, layout) = self.build(CROWD, servers, invariants);
+        match layout.servers().any(|node| schedule.contains(&crowded.name(node))) {
+            true => crowded.replay(schedule),
+            false => self.build(CLIENTS, servers, invariants).0.replay(schedule),
+        }
     }
 }
 

@@ -2,11 +2,11 @@
 
 use super::budget::Figure;
 use super::calls::Calls;
-use super::faults::{CLIENTS, Layout};
+use super::faults::{CLIENTS, CROWD, Layout};
 use super::run::{Examination, Failure, Run};
-use super::trials::Object;
-use crate::actor::{Bounds, System};
-use crate::cluster::caught;
+use super::trials::{Object, calm, everything};
+use crate::actor::{Bounds, Replay, System, Walking};
+use crate::cluster::{Timers, caught};
 use pillars_core::sim::Rng;
 use pillars_core::sim::replicate::in_parallel;
 
@@ -20,8 +20,8 @@ const BATCH: usize = 16;
 const SEARCHING: usize = 2;
 const STATES: usize = 30_000;
 
-/// Makes the system with so many servers in each group.
-pub(super) type Build<'a, O> = &'a (dyn Fn(usize) -> (System<O>, Layout) + Sync);
+/// Makes the system with so many clients, and so many servers in each group.
+pub(super) type Build<'a, O> = &'a (dyn Fn(usize, usize) -> (System<O>, Layout) + Sync);
 
 /// The name of a stage, and what passing it is worth.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,9 +42,19 @@ pub(super) struct Trial<O: Object> {
     pub draw: fn(&Layout, &mut Rng) -> Run<O>,
 }
 
+/// Walks of so many steps in all, with so many servers in each group.
+#[derive(Clone, Copy)]
+pub(super) struct Walks {
+    pub steps: usize,
+    pub servers: usize,
+    pub clients: usize,
+    pub crashes: bool,
+}
+
 pub(super) struct Stage<O: Object> {
     pub heading: Heading,
     pub trials: Vec<Trial<O>>,
+    pub walks: Vec<Walks>,
     /// The number of servers in each group and the bounds of a model check, if there is one.
     pub search: Option<(usize, Bounds)>,
 }
@@ -78,9 +88,45 @@ impl<O: Object> Stage<O> {
         }
         if let Some((servers, bounds)) = self.search {
             judged.servers = servers;
-            (judged.searched, judged.failure) = searched(build(servers).0, bounds);
+            (judged.searched, judged.failure) = searched(build(CLIENTS, servers).0, bounds);
+        }
+        for (number, walks) in (0..).zip(&self.walks) {
+            if judged.failure.is_none() {
+                walks.judge(
+                    build,
+                    &mut Rng::new(how.seed, number, self.heading.name),
+                    how,
+                    &mut judged,
+                );
+            }
         }
         judged
+    }
+}
+
+impl Walks {
+    /// Makes the walks, and adds them to `judged`.
+    fn judge<O: Object>(
+        self,
+        build: Build<O>,
+        random: &mut Rng,
+        how: Examination,
+        judged: &mut Judged,
+    ) {
+        let (system, layout) = build(self.clients, self.servers);
+        // A solution may rely on the usual number of clients.
+        let trial = calm::<O>(&layout, random);
+        let trial = Run { scenario: trial.scenario.clients(self.clients).think(400.0), ..trial };
+        if self.clients == CROWD && trial.seen(&system, &layout).flaw.is_some() {
+            return;
+        }
+        // Few keys let a call show what has become of earlier ones, but many calls that overlap on one are hard to check.
+        let keys = (0..(self.clients / CLIENTS) as u64).map(|it| 2 * it).collect();
+        let (seed, crashes, progress) = (random.bits(), self.crashes, how.progress);
+        let walking = Walking { seed, crashes, shortens: how.shows_run, progress };
+        let (count, found) = system.walk(&O::Call::on(keys), self.steps, walking);
+        (judged.servers, judged.runs) = (self.servers, judged.runs + count);
+        judged.failure = found.and_then(failure);
     }
 }
 
@@ -93,8 +139,13 @@ impl<O: Object> Trial<O> {
         how: Examination,
         judged: &mut Judged,
     ) -> Option<Failure> {
-        let (system, layout) = build(self.servers);
-        let run = |at: usize| (self.draw)(&layout, &mut Rng::new(how.seed, at as u64, stream));
+        let (system, layout) = build(CLIENTS, self.servers);
+        let drawn = |at: usize| (self.draw)(&layout, &mut Rng::new(how.seed, at as u64, stream));
+        let probe = |pace, at| {
+            everything::<O>(&layout, &mut Rng::new(0, at, "probe")).timers(&system, pace)
+        };
+        let timers = if drawn(0).is_paced { Timers::measure(&probe) } else { Timers::default() };
+        let run = |at: usize| drawn(at).paced(&timers, &mut Rng::new(how.seed, at as u64, "pace"));
         let dependence = |at: usize| {
             (how.progress)();
             run(at).dependence(&system)
@@ -142,14 +193,15 @@ fn searched<O: Object>(system: System<O>, bounds: Bounds) -> (String, Option<Fai
         Ok(checked) => checked,
         Err((_, why)) => return (why, None),
     };
-    let failure = checked.counterexample().and_then(|run| {
-        let broken = run.broken()?.clone();
-        Some(Failure { promise: broken.property, what: broken.what, run: Some(run) })
-    });
     let cut = checked.searches().iter().find(|it| !it.is_complete());
     let length = cut.map_or(String::new(), |it| format!(" of up to {} steps", it.depth));
     (
         format!("The model checker has also tried the interleavings{length} with at most {bounds}"),
-        failure,
+        checked.counterexample().and_then(failure),
     )
+}
+
+fn failure(run: Replay) -> Option<Failure> {
+    let broken = run.broken()?.clone();
+    Some(Failure { promise: broken.property, what: broken.what, run: Some(run) })
 }

@@ -1,22 +1,32 @@
 //! The stages of each lab, from easy to hard.
 
 use super::budget::Budget;
-use super::faults::Layout;
+use super::faults::{CLIENTS, CROWD, Layout};
 use super::objects::{ShardSpec, StoreSpec};
 use super::run::Run;
-use super::stage::{Heading, Stage, Trial};
+use super::stage::{Heading, Stage, Trial, Walks};
 use super::trials::*;
 use crate::actor::{Bounds, TransactionSpec};
 use pillars_core::sim::Rng;
 
 impl<O: Object> Stage<O> {
     const fn new(name: &'static str, points: usize, next_step: &'static str) -> Self {
-        Self { heading: Heading { name, points, next_step }, trials: vec![], search: None }
+        Self {
+            heading: Heading { name, points, next_step },
+            trials: vec![],
+            walks: vec![],
+            search: None,
+        }
     }
 
     /// Adds so many runs with so many servers in each group.
     fn runs(mut self, runs: usize, servers: usize, draw: fn(&Layout, &mut Rng) -> Run<O>) -> Self {
         self.trials.push(Trial { runs, servers, draw });
+        self
+    }
+
+    fn walks(mut self, steps: usize, servers: usize, clients: usize, crashes: bool) -> Self {
+        self.walks.push(Walks { steps, servers, clients, crashes });
         self
     }
 
@@ -90,11 +100,14 @@ pub(super) fn replicated_log() -> Vec<Stage<StoreSpec>> {
             .runs(1200, 3, partitions)
             .runs(800, 3, cuts)
             .runs(400, 5, partitions)
-            .search(3, [2, 0, 2]),
+            .search(3, [2, 0, 2])
+            .walks(800_000, 5, CLIENTS, false)
+            .walks(1_600_000, 3, CROWD, false),
         Stage::new("Crashes", 25, "Make durable whatever a message promises.")
             .runs(100, 3, crashes)
             .runs(2000, 3, everything)
-            .runs(400, 5, everything),
+            .runs(400, 5, everything)
+            .walks(800_000, 3, CLIENTS, true),
         Stage::new("Snapshots", 20, "Compact the log, and send snapshots to servers that lag.")
             .runs(32, 3, laggard)
             .runs(600, 3, busy),

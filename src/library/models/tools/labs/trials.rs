@@ -53,7 +53,7 @@ fn attacked<O: Object>(
     story: &str,
     random: &mut Rng,
 ) -> Run<O> {
-    with_few_keys(layout, layout.attacked(kinds, random), story)
+    Run { is_paced: true, ..with_few_keys(layout, layout.attacked(kinds, random), story) }
 }
 
 pub(super) fn partitions<O: Object>(layout: &Layout, random: &mut Rng) -> Run<O> {
@@ -76,7 +76,8 @@ pub(super) fn cuts<O: Object>(layout: &Layout, random: &mut Rng) -> Run<O> {
         }
         time = period.end;
     }
-    with_few_keys(layout, scenario.until(time), "changing sets of links are cut")
+    let run = with_few_keys(layout, scenario.until(time), "changing sets of links are cut");
+    Run { is_paced: true, ..run }
 }
 
 pub(super) fn crashes<O: Object>(layout: &Layout, random: &mut Rng) -> Run<O> {

@@ -31,7 +31,7 @@ pub enum Verdict {
     /// The condition with this name is violated.
     Broken(String),
     /// Every state has been visited, and the condition with this name, which should hold in some
-    /// state, holds in none.
+    /// state, holds in none. Or it should hold in every final state, and there is none.
     Unreached(String),
     /// The model has more states than the limit allows. No condition is violated in the states that
     /// were visited; increase the limit with `ModelChecker::limit`.

@@ -27,6 +27,7 @@
 //! ```
 
 mod condition;
+pub(crate) mod cycles;
 mod diagram;
 mod explored;
 mod happening;

@@ -229,11 +229,11 @@ pub fn explored<M: Model>(search: &ModelChecker<'_, M>) -> Explored<M::State, M:
         Finding { name: condition.name.clone(), demand: condition.demand, found }
     };
     let findings: Vec<Finding<_, _>> = conditions.iter().zip(&evidence).map(finding).collect();
-    let verdict = verdict(&findings, too_many);
+    let verdict = verdict(&findings, too_many, terminal);
     Explored { states: known.states.len(), transitions, depth, terminal, verdict, findings }
 }
 
-fn verdict<S, A>(findings: &[Finding<S, A>], too_many: bool) -> Verdict {
+fn verdict<S, A>(findings: &[Finding<S, A>], too_many: bool, terminal: usize) -> Verdict {
     let broken = findings.iter().find(|it| matches!(it.found, Found::Counterexample(_)));
     if let Some(finding) = broken {
         return Verdict::Broken(finding.name.clone());
@@ -241,8 +241,11 @@ fn verdict<S, A>(findings: &[Finding<S, A>], too_many: bool) -> Verdict {
     if too_many {
         return Verdict::Limit;
     }
-    let is_missing =
-        |it: &&Finding<S, A>| it.demand == Demand::Sometimes && matches!(it.found, Found::Nothing);
+    let is_missing = |it: &&Finding<S, A>| match it.demand {
+        Demand::Sometimes => matches!(it.found, Found::Nothing),
+        Demand::AtEnd => terminal == 0,
+        Demand::Always | Demand::Possible => false,
+    };
     match findings.iter().find(is_missing) {
         Some(finding) => Verdict::Unreached(finding.name.clone()),
         None => Verdict::Holds,

@@ -5,6 +5,8 @@ use super::super::ledger::Ledger;
 use super::super::step::Action;
 use super::reactions::Reactions;
 use super::tables::{Memo, Slices, Span};
+use crate::fuzz::Successes;
+use std::collections::BTreeSet;
 
 pub(super) struct Known {
     ledger: Ledger,
@@ -22,16 +24,31 @@ pub(super) struct Histories<'a> {
     pub requests: Vec<(u32, u32)>,
     after_reaction: Memo<u32>,
     bytes: usize,
+    /// Whether the histories are checked for consistency.
+    pub is_judged: bool,
 }
 
 impl<'a> Histories<'a> {
     pub fn new(design: &'a Design) -> Self {
         let (keys, after_reaction) = (Slices::default(), Memo::default());
-        Self { design, keys, all: vec![], requests: vec![], after_reaction, bytes: 0 }
+        Self {
+            design,
+            keys,
+            all: vec![],
+            requests: vec![],
+            after_reaction,
+            bytes: 0,
+            is_judged: true,
+        }
     }
 
     pub fn memory(&self) -> usize {
         self.bytes + self.keys.memory() + self.after_reaction.memory()
+    }
+
+    /// The work of checking the histories, as the number of states that would take as long.
+    pub fn effort(&self) -> usize {
+        self.bytes / 40
     }
 
     /// The number of a history. Only an answer can make it inconsistent, so it is checked only if `is_answered`.
@@ -44,12 +61,24 @@ impl<'a> Histories<'a> {
             self.all.push(Known {
                 requests: ledger.requests().count() as u32,
                 answered: ledger.answered as u32,
-                is_consistent: !is_answered || self.design.inconsistency(&ledger).is_none(),
+                is_consistent: !(is_answered && self.is_judged)
+                    || self.design.inconsistency(&ledger).is_none(),
                 next: None,
                 ledger,
             });
         }
         number
+    }
+
+    /// Which kinds of call have got a reply in some history.
+    pub fn successes(&self) -> Successes {
+        let (mut successes, mut texts) = (Successes::default(), BTreeSet::new());
+        for (call, has_reply) in self.all.iter().flat_map(|it| it.ledger.calls()) {
+            if texts.insert((call.fingerprint(), has_reply)) {
+                successes.add(&self.design.object.call_text(call), has_reply);
+            }
+        }
+        successes
     }
 
     /// The requests that can follow a history.

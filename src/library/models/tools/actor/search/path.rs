@@ -1,10 +1,9 @@
-//! Turns the path that a search has found into a short schedule.
+//! Turns the path that a search has found into the steps of a run.
 
-use super::super::design::Design;
 use super::super::step::{Action, Step};
 use super::super::world::World;
-use super::explore::Space;
 use super::reactions::{Failure, Reaction};
+use super::space::Space;
 use std::collections::BTreeSet;
 
 /// A world that follows the reactions of a path, and takes the eager reactions between them as the search did.
@@ -16,21 +15,26 @@ struct Follower<'a, 's, 'd> {
     known: BTreeSet<u32>,
 }
 
-/// The steps of a path from a world, including those in which a handler has failed after it.
+/// The steps of a path from a world, including those in which a handler has failed after it. The faults are over
+/// before the reaction with the index `calm`, and the last of `crashes` ends the need for disks.
 pub(super) fn steps(
     mut world: World,
     space: &mut Space,
     path: &[u32],
+    calm: Option<usize>,
     crashes: usize,
 ) -> Vec<Step> {
     // The search has seen the whole path, so nothing on it needs to be checked again.
-    world.is_judged = false;
+    world.judges_states = false;
     let (locals, messages) = space.contents(&world, crashes > 0);
     let known = messages.iter().copied().collect();
     let mut follower = Follower { world, space, locals, messages, known };
     follower.saturate();
     let mut crashed = 0;
-    for reaction in path {
+    for (at, reaction) in path.iter().enumerate() {
+        if calm == Some(at) {
+            follower.world.take(&Step::new(0, Action::Calm));
+        }
         let reaction = follower.space.sites.reactions.all[*reaction as usize].clone();
         follower.locals[reaction.steps[0].node] = reaction.local;
         follower.take(&reaction);
@@ -47,11 +51,26 @@ pub(super) fn steps(
         let steps = steps.clone();
         follower.take(&Reaction { steps, ..Reaction::default() });
     }
+    for node in &follower.space.last_crashes {
+        follower.world.take(&Step::new(*node, Action::Crash { loses: 0 }));
+    }
     follower.world.steps
 }
 
 impl Follower<'_, '_, '_> {
     fn take(&mut self, reaction: &Reaction) {
+        let network = self.space.network;
+        if network.has_rounds
+            && network.restarts
+            && matches!(reaction.steps[0].action, Action::Timer(_))
+        {
+            let letters = self.world.letters.iter();
+            let lost = letters.filter(|it| it.is_in_flight() && !self.world.nodes[it.to].is_up);
+            lost.map(Step::losing)
+                .collect::<Vec<_>>()
+                .iter()
+                .for_each(|it| _ = self.world.take(it));
+        }
         for step in &reaction.steps {
             self.world.take(step);
         }
@@ -75,32 +94,6 @@ impl Follower<'_, '_, '_> {
                     self.take(&reaction);
                 }
             }
-        }
-    }
-}
-
-/// Leaves out steps after the first `fixed`, as long as the run still has the property `is_found`.
-pub(super) fn shortened(
-    design: &Design,
-    mut steps: Vec<Step>,
-    fixed: usize,
-    is_found: impl Fn(&World) -> bool,
-) -> Vec<Step> {
-    loop {
-        let before = steps.len();
-        for at in (fixed..before).rev() {
-            pillars_core::interrupt::tick();
-            if at < steps.len() {
-                let mut fewer = steps.clone();
-                fewer.remove(at);
-                let world = World::after(design, &fewer, false);
-                if is_found(&world) {
-                    steps = world.steps;
-                }
-            }
-        }
-        if steps.len() == before {
-            return steps;
         }
     }
 }

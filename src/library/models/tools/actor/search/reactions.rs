@@ -3,13 +3,14 @@
 
 use super::super::design::Design;
 use super::super::disk::{Change, Disk};
-use super::super::io::{Effect, Output};
+use super::super::io::{Effect, Output, Timer};
 use super::super::node::{Event, Node};
 use super::super::step::{Action, Given, Step};
 use super::super::surroundings::Surroundings;
 use super::super::value::Value;
+use super::network::Network;
 use super::tables::{Memo, Slices, Span};
-use crate::cluster::{Request, caught};
+use crate::cluster::{Request, Seen, caught};
 use crate::encoding::Data;
 use pillars_core::watchdog::watched;
 
@@ -26,17 +27,25 @@ pub(super) struct Local {
     may_crash: bool,
     /// The number of its memory, which is all that an invariant can see.
     pub memory: u32,
+    /// The stimuli of its timers.
+    pub timers: Vec<u32>,
 }
 
 /// One way in which a node reacts to a stimulus, up to its next state without a pending sync.
 #[derive(Clone, Default)]
 pub(super) struct Reaction {
+    pub stimulus: u32,
     pub local: u32,
     /// The stimuli that its messages are for their receivers.
     pub sends: Vec<u32>,
     /// Its replies, and its refusals as `None`.
     pub answers: Vec<(Request, Option<Value>)>,
+    /// The stimuli of the timers that it sets.
+    pub timers: Vec<u32>,
     pub crashes: u32,
+    /// Whether it is one of several that chance chooses among, or is that to a timer with a random delay.
+    pub is_random: bool,
+    pub seen: Seen,
     pub steps: Vec<Step>,
 }
 
@@ -50,6 +59,7 @@ pub(super) enum Failure {
 
 pub(super) struct Reactions<'a> {
     design: &'a Design,
+    network: Network,
     local_keys: Slices<u8>,
     memory_keys: Slices<u8>,
     pub locals: Vec<Local>,
@@ -63,14 +73,17 @@ pub(super) struct Reactions<'a> {
     pub has_fixed_draws: bool,
     /// Whether an actor has shown a log.
     pub has_logs: bool,
+    /// The kinds of message and timer in the reactions that have happened.
+    pub seen: Seen,
     /// An estimate of the bytes that nodes and reactions take.
     bytes: usize,
 }
 
 impl<'a> Reactions<'a> {
-    pub fn new(design: &'a Design) -> Self {
+    pub fn new(design: &'a Design, network: Network) -> Self {
         Self {
             design,
+            network,
             local_keys: Slices::default(),
             memory_keys: Slices::default(),
             locals: vec![],
@@ -81,6 +94,7 @@ impl<'a> Reactions<'a> {
             failure: None,
             has_fixed_draws: false,
             has_logs: false,
+            seen: Seen::default(),
             bytes: 0,
         }
     }
@@ -92,7 +106,7 @@ impl<'a> Reactions<'a> {
 
     /// The number of a node's state.
     pub fn local(&mut self, mut node: Node, may_crash: bool) -> u32 {
-        if !may_crash && node.is_up {
+        if !self.network.restarts || !may_crash && node.is_up {
             node.disk = Disk::default();
         }
         let mut key = vec![u8::from(node.is_up)];
@@ -100,6 +114,12 @@ impl<'a> Reactions<'a> {
         let memory = key.len();
         node.encode(&mut key);
         may_crash.write(&mut key);
+        if self.network.has_rounds {
+            let ripe = node.timers.iter().filter(|timer| timer.is_ripe);
+            let mut ripe: Vec<u64> = ripe.map(|timer| timer.name).collect();
+            ripe.sort_unstable();
+            ripe.write(&mut key);
+        }
         node.disk.encode(&mut key);
         let (number, is_new) = self.local_keys.number(&key[memory..]);
         if is_new {
@@ -107,7 +127,9 @@ impl<'a> Reactions<'a> {
             let memory = self.memory_keys.number(&key[..memory]).0;
             self.has_logs =
                 self.has_logs || !node.is_persistent() && !node.program.log().1.is_empty();
-            self.locals.push(Local { node, may_crash, memory });
+            let timer = |it: &Timer| self.stimulus(node.number(), Action::Timer(it.value.clone()));
+            let timers = node.timers.iter().map(timer).collect();
+            self.locals.push(Local { node, may_crash, memory, timers });
         }
         number
     }
@@ -115,6 +137,30 @@ impl<'a> Reactions<'a> {
     /// The same state of a node that will not crash any more.
     pub fn without_disk(&mut self, local: u32) -> u32 {
         self.local(self.locals[local as usize].node.clone(), false)
+    }
+
+    /// The same state of a node after time has passed.
+    pub fn ripened(&mut self, local: u32) -> u32 {
+        let mut node = self.locals[local as usize].node.clone();
+        node.ripen();
+        self.local(node, self.may_crash(local))
+    }
+
+    /// Takes note that a search has taken a reaction to a timer. Those to messages and requests are found only if they happen.
+    #[inline]
+    pub fn happens(&mut self, reaction: u32) {
+        self.seen |= self.all[reaction as usize].seen;
+    }
+
+    /// Whether the request of a stimulus must still be answered after a reaction.
+    pub fn leaves_open(&self, call: u32, reaction: &Reaction) -> bool {
+        let Step { node, action: Action::Request { request, .. }, .. } =
+            &self.stimuli[call as usize]
+        else {
+            return false;
+        };
+        let has_crashed = reaction.crashes > 0 && reaction.steps[0].node == *node;
+        !has_crashed && reaction.answers.iter().all(|(answered, _)| answered != request)
     }
 
     pub fn may_crash(&self, local: u32) -> bool {
@@ -132,6 +178,7 @@ impl<'a> Reactions<'a> {
             Action::Timer(timer) => (2, (0, 0), Some(timer)),
             Action::Start => (3, (0, 0), None),
             Action::Restart { .. } => (4, (0, 0), None),
+            Action::Lose { from, message } => (6, (*from, 0), Some(message)),
             _ => (5_u8, (0, 0), None),
         };
         (node, kind, numbers).write(&mut key);
@@ -156,10 +203,20 @@ impl<'a> Reactions<'a> {
         let Local { node, may_crash, .. } = &self.locals[local as usize];
         let (node, step) = (node.clone(), self.stimuli[stimulus as usize].clone());
         let mut branches = Branches { number: step.node, may_crash: *may_crash, found: vec![] };
+        let timer = match &step.action {
+            Action::Timer(timer) => node.timer(Timer::name_of(timer)),
+            _ => None,
+        };
+        let is_random = timer.is_some_and(Timer::is_random);
+        let start = Reaction { stimulus, local, is_random, ..Reaction::default() };
         match step.action {
             _ if self.failure.is_some() => {}
-            Action::Crash { .. } => self.crash(&node, &Reaction::default(), &mut branches),
-            _ => self.handle(&node, step, &Reaction::default(), &mut branches),
+            Action::Crash { .. } => self.crash(&node, &start, &mut branches),
+            Action::Lose { .. } => branches.found.push(Reaction { steps: vec![step], ..start }),
+            _ => self.handle(&node, step, &start, &mut branches),
+        }
+        for reaction in branches.found.iter().filter(|it| timer.is_none() && it.crashes == 0) {
+            self.seen |= reaction.seen;
         }
         self.bytes += branches.found.iter().map(|it| 160 + 128 * it.steps.len()).sum::<usize>();
         let span = Span::of(&mut self.all, branches.found);
@@ -173,7 +230,17 @@ impl<'a> Reactions<'a> {
         while let Some(script) = next.filter(|_| self.failure.is_none()) {
             let (mut node, mut reaction) = (before.clone(), so_far.clone());
             let mut around = Surroundings { script, ..Surroundings::default() };
-            let handled = caught(|| watched(|| node.run(&event, &mut around, &mut vec![])));
+            let mut outputs = vec![];
+            let handled = caught(|| watched(|| node.run(&event, &mut around, &mut outputs)));
+            reaction.seen |= around.seen;
+            reaction.is_random |= around.chosen.iter().any(|(_, options)| *options > 1);
+            for output in outputs.iter().filter(|_| self.network.has_rounds).collect::<Vec<_>>() {
+                let timer =
+                    if let Output::Timer(name, _) = output { node.timer(*name) } else { None };
+                let timer =
+                    timer.map(|it| self.stimulus(step.node, Action::Timer(it.value.clone())));
+                reaction.timers.extend(timer);
+            }
             let given = Given { choices: around.choices(), ..Given::default() };
             reaction.steps.push(Step { given, ..step.clone() });
             self.has_fixed_draws |= around.chosen.iter().any(|(_, options)| *options == 0);
@@ -233,8 +300,8 @@ impl<'a> Reactions<'a> {
         branches.found.push(reaction);
     }
 
-    /// Crashes a node with every possible loss, and restarts it at once. To the others, a node that stays down for longer
-    /// looks like one whose messages are slow.
+    /// Crashes a node with every possible loss. Unless the network is exact, it restarts at once: to the others, a node that
+    /// stays down for longer looks like one whose messages are slow.
     fn crash(&mut self, before: &Node, so_far: &Reaction, branches: &mut Branches) {
         let unsynced = before.disk.unsynced.len();
         for loses in (0..=unsynced).rev() {
@@ -244,6 +311,11 @@ impl<'a> Reactions<'a> {
             let loses = if loses == unsynced && loses > 0 { usize::MAX } else { loses };
             reaction.steps.push(Step::new(branches.number, Action::Crash { loses }));
             reaction.crashes += 1;
+            if self.network.is_exact {
+                reaction.local = self.local(node, true);
+                branches.found.push(reaction);
+                continue;
+            }
             let restart = Step::new(branches.number, Action::Restart { lost_disk: false });
             self.handle(&node, restart, &reaction, branches);
         }

@@ -9,7 +9,7 @@ use std::fmt;
 pub struct Bounds {
     /// The requests of all clients together.
     pub requests: usize,
-    /// The crashes of all nodes together. A node restarts after each.
+    /// The crashes of all nodes together.
     pub crashes: usize,
     /// The timers that fire, at all nodes together.
     pub timeouts: usize,
@@ -44,6 +44,9 @@ pub enum SearchEnd {
     Complete,
     /// It has seen every state within its bounds up to the depth that was set.
     Depth,
+    /// It has gone through its bounds, but from only one of the states in which the nodes have the same
+    /// fields. So it may have missed a run.
+    Coarse,
     /// It has found a broken promise.
     Broken,
     /// It has reached its goal.
@@ -83,6 +86,11 @@ impl Coverage {
         matches!(self.end, SearchEnd::Complete | SearchEnd::Depth)
     }
 
+    /// Whether no limit and no run has ended it.
+    pub(super) fn is_through(&self) -> bool {
+        self.is_complete() || self.end == SearchEnd::Coarse
+    }
+
     /// How it has ended, in words.
     pub fn outcome(&self) -> String {
         let depth = self.depth;
@@ -90,6 +98,7 @@ impl Coverage {
         let outcome = match self.end {
             SearchEnd::Complete => "complete".to_owned(),
             SearchEnd::Depth => format!("complete to depth {depth}"),
+            SearchEnd::Coarse => "coarse, so not complete".to_owned(),
             SearchEnd::Broken => "found a broken promise".to_owned(),
             SearchEnd::Goal => "reached the goal".to_owned(),
             SearchEnd::States => stopped("at the limit on states"),
@@ -120,22 +129,42 @@ pub struct ModelCheck {
     pub(super) found: Option<Replay>,
     pub(super) goal: Option<String>,
     pub(super) assumptions: String,
+    pub(super) never: Vec<String>,
+    pub(super) doubt: Option<String>,
+    /// Whether a coarse search was asked for.
+    pub(super) is_coarse: bool,
 }
 
 impl ModelCheck {
-    /// Whether no promise is broken within bounds that were searched completely. With a goal: whether
-    /// it was reached before any promise was broken.
+    /// Whether no promise is broken within bounds that were searched completely, and the searches leave
+    /// no [`doubt`](ModelCheck::doubt). With a goal: whether it was reached before any promise was broken.
     pub fn holds(&self) -> bool {
         match (&self.found, &self.goal) {
             (Some(found), _) => found.holds(),
             (None, Some(_)) => false,
-            (None, None) => {
-                // Bounds within which nothing happens prove nothing about a system that can do more.
-                let counts = |it: &Coverage| it.is_complete() && it.transitions > 0;
-                let mut all = self.searches.iter();
-                !self.is_flooded() && (all.clone().all(Coverage::is_complete) || all.any(counts))
-            }
+            (None, None) => self.is_finished() && self.doubt.is_none(),
         }
+    }
+
+    fn is_finished(&self) -> bool {
+        // Bounds within which nothing happens prove nothing about a system that can do more.
+        let is_done =
+            |it: &Coverage| it.is_complete() || self.is_coarse && it.end == SearchEnd::Coarse;
+        let counts = |it: &Coverage| is_done(it) && it.transitions > 0;
+        let mut all = self.searches.iter();
+        !self.is_flooded() && (all.clone().all(is_done) || all.any(counts))
+    }
+
+    /// What has happened in no run that was searched, as clauses such as "no timer Retry fired". It is
+    /// empty if a run was found.
+    pub fn never(&self) -> &[String] {
+        &self.never
+    }
+
+    /// Why the searches prove nothing although they have found no broken promise, as a clause: nothing
+    /// has happened, a kind of call has never succeeded, or a promise has never applied.
+    pub fn doubt(&self) -> Option<&str> {
+        self.doubt.as_deref().filter(|_| self.found.is_none())
     }
 
     fn is_flooded(&self) -> bool {
@@ -186,8 +215,14 @@ impl ModelCheck {
                     "No state that was searched reaches the goal “{goal}”, and none breaks a promise."
                 )
             }
+            (None, None) if self.holds() && self.is_coarse => {
+                "A coarse search has found no broken promise.".to_owned()
+            }
             (None, None) if self.holds() => {
                 "No promise is broken within the bounds that were searched.".to_owned()
+            }
+            (None, None) if self.is_finished() => {
+                format!("The search proves nothing, because {}.", self.doubt().unwrap_or_default())
             }
             (None, None) => {
                 "The search has not finished. No promise is broken in the states that it \
@@ -205,7 +240,11 @@ impl fmt::Display for ModelCheck {
         let steps = self.found.as_ref().map_or(&[][..], Replay::steps);
         (1..).zip(steps).try_for_each(|(number, line)| write!(f, "\n{number:3}. {line}"))?;
         self.searches.iter().try_for_each(|search| write!(f, "\n{search}"))?;
-        write!(f, "\n{}", self.assumptions)
+        write!(f, "\n{}", self.assumptions)?;
+        match &self.never[..] {
+            [] => Ok(()),
+            never => write!(f, "\nIn all runs, {}.", never.join("; ")),
+        }
     }
 }
 

@@ -13,11 +13,16 @@ use std::time::Duration;
 
 /// A search of the model checker, made by `System::search`, or by `Replay::search` to continue from
 /// a state that was found. It tries every order of messages, timers, requests and crashes, and
-/// every choice of a handler. Any timer that is set may fire at any time.
+/// every choice of a handler. Any timer that is set may fire at any time, unless the system assumes
+/// that timers wait for messages.
+///
+/// If no promise of safety is broken, it looks for a lack of progress: a deadlock, or a loop that is
+/// fair to every message and timer. That search keeps the bounds on requests and crashes. It lets
+/// timers fire without bound, and allows ever more losses, repetitions and early timeouts.
 ///
 /// If you set none of the bounds [`requests`](StateSearch::requests),
 /// [`crashes`](StateSearch::crashes) and [`timeouts`](StateSearch::timeouts), they rise from 0
-/// until the search has done a few seconds of work. If you set one, the others are 0.
+/// until the searches have seen a million states, or find no new ones. If you set one, the others are 0.
 ///
 /// ```
 /// # use pillars_tools::actor::*;
@@ -42,17 +47,16 @@ impl StateSearch {
     }
 
     /// Sets the most crashes of all nodes together. A node may crash between two handlers or before
-    /// a sync, may lose any of its latest unsynced writes, and restarts.
+    /// a sync, may lose any of its latest unsynced writes, and restarts at any later time or never.
     ///
     /// # Panics
-    /// If the system assumes that nodes do not crash or do not restart.
+    /// If the system assumes that nodes do not crash.
     #[track_caller]
     pub fn crashes(mut self, most: usize) -> Self {
-        let allows = |kind| self.0.design.fuzzer.allows(kind);
         assert!(
-            most == 0 || allows(FaultKind::Crash) && allows(FaultKind::Restart),
-            "StateSearch::crashes: the system assumes that no node restarts; leave the crashes out, \
-             because every search covers nodes that fall silent"
+            most == 0 || self.0.design.fuzzer.allows(FaultKind::Crash),
+            "StateSearch::crashes: the system assumes that no node crashes; leave the crashes out, or \
+             that assumption"
         );
         self.0.bounds.get_or_insert_default().crashes = most;
         self
@@ -67,6 +71,14 @@ impl StateSearch {
     /// Sets the most steps of a run (default: no limit).
     pub fn depth(mut self, steps: usize) -> Self {
         self.0.depth = steps;
+        self
+    }
+
+    /// Continues from only one of the states in which the nodes have the same fields. Such
+    /// a *coarse* search reaches higher bounds and finds deeper mistakes, but it proves nothing. Bounds
+    /// that rise are searched coarsely when a complete search would be too large.
+    pub fn coarse(mut self) -> Self {
+        self.0.is_coarse = true;
         self
     }
 

@@ -1,15 +1,16 @@
 //! A *site* is the state of a node together with the messages that it can receive. A state of the system has one site for
 //! each node.
 //!
-//! If messages can be repeated, a message that was sent can be received for ever, so an inbox only grows. A reaction that
+//! If the network [keeps](Network::keeps) messages, one that was sent can be received for ever, so an inbox only grows. A reaction that
 //! changes no state and only sends messages, such as the answer to a query, then never disables another step. It is
 //! *eager*: the search takes it as soon as it is possible, instead of interleaving it with everything else.
 
 use super::super::design::Design;
+use super::super::node::Node;
 use super::super::step::Action;
+use super::network::Network;
 use super::reactions::Reactions;
 use super::tables::{Memo, Slices, Span};
-use crate::fuzz::FaultKind;
 use std::ops::Range;
 
 /// A reaction that is possible at a site.
@@ -17,13 +18,32 @@ use std::ops::Range;
 pub(super) struct Move {
     pub stimulus: u32,
     pub reaction: u32,
-    pub is_timeout: bool,
+    pub kind: Kind,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Kind {
+    Receive,
+    /// A message arrives, and a copy of it stays in flight.
+    Repeat,
+    Lose,
+    Timer,
+    /// A timer fires although the network has not been empty since it was set.
+    HastyTimer,
+    /// A request, a crash or a restart.
+    Outside,
+}
+
+impl Move {
+    pub fn is_timeout(self) -> bool {
+        matches!(self.kind, Kind::Timer | Kind::HastyTimer)
+    }
 }
 
 pub(super) struct Sites<'a> {
     pub reactions: Reactions<'a>,
-    pub are_repeated: bool,
-    /// For each site, the state of its node followed by its sorted inbox.
+    network: Network,
+    /// For each site, the state of its node followed by its inbox. That is sorted, on FIFO links only by sender.
     keys: Slices<u32>,
     moves_of: Vec<Option<Span>>,
     pub moves: Vec<Move>,
@@ -34,13 +54,14 @@ pub(super) struct Sites<'a> {
     after_message: Memo<(u32, Span)>,
     without_disks: Memo<(u32, Span)>,
     eager_sends: Memo<Span>,
+    ripened: Memo<u32>,
 }
 
 impl<'a> Sites<'a> {
-    pub fn new(design: &'a Design) -> Self {
+    pub fn new(design: &'a Design, network: Network) -> Self {
         Self {
-            reactions: Reactions::new(design),
-            are_repeated: design.fuzzer.allows(FaultKind::Duplication),
+            reactions: Reactions::new(design, network),
+            network,
             keys: Slices::default(),
             moves_of: vec![],
             moves: vec![],
@@ -49,6 +70,7 @@ impl<'a> Sites<'a> {
             after_message: Memo::default(),
             without_disks: Memo::default(),
             eager_sends: Memo::default(),
+            ripened: Memo::default(),
         }
     }
 
@@ -76,6 +98,73 @@ impl<'a> Sites<'a> {
         self.keys.get(site)[0]
     }
 
+    #[inline]
+    pub fn memory_of(&self, site: u32) -> u32 {
+        self.reactions.locals[self.local(site) as usize].memory
+    }
+
+    pub fn node(&self, site: u32) -> &Node {
+        &self.reactions.locals[self.local(site) as usize].node
+    }
+
+    fn inbox(&self, site: u32) -> &[u32] {
+        &self.keys.get(site)[1..]
+    }
+
+    fn sender(&self, message: u32) -> usize {
+        match self.reactions.stimuli[message as usize].action {
+            Action::Receive { from, .. } => from,
+            _ => unreachable!("an inbox has only messages"),
+        }
+    }
+
+    /// Whether no message can arrive at a site.
+    pub fn is_quiet(&self, site: u32) -> bool {
+        self.inbox(site).is_empty() || !self.node(site).is_up
+    }
+
+    /// The stimuli of the messages that can arrive at a site, and of its timers.
+    pub fn tasks(&self, site: u32) -> impl Iterator<Item = u32> {
+        let inbox = if self.node(site).is_up { self.inbox(site) } else { &[] };
+        inbox.iter().chain(&self.reactions.locals[self.local(site) as usize].timers).copied()
+    }
+
+    /// Whether nothing is left to happen at these sites.
+    pub fn rest(&self, sites: &[u32]) -> bool {
+        sites.iter().all(|site| self.tasks(*site).next().is_none())
+    }
+
+    /// Whether a move repeats a message only to send others that the network could repeat just as well. Taking it would fill
+    /// the inboxes without end.
+    pub fn adds_only_copies(&self, sites: &[u32], node: usize, it: Move) -> bool {
+        let is_copy = |message: &u32| {
+            let mut inbox =
+                self.inbox(sites[self.reactions.stimuli[*message as usize].node]).iter();
+            match self.network.is_ordered {
+                true => inbox.rfind(|it| self.sender(**it) == node) == Some(message),
+                false => inbox.any(|it| it == message),
+            }
+        };
+        it.kind == Kind::Repeat
+            && self.is_silent(self.local(sites[node]), it.reaction as usize)
+            && self.reactions.all[it.reaction as usize].sends.iter().all(is_copy)
+    }
+
+    /// The site after time has passed.
+    pub fn ripened(&mut self, site: u32) -> u32 {
+        self.ripened.get(site, 0).unwrap_or_else(|| {
+            let mut key = self.keys.get(site).to_vec();
+            key[0] = self.reactions.ripened(key[0]);
+            let next = self.site(&key);
+            self.ripened.insert(site, 0, next)
+        })
+    }
+
+    /// The site without its messages if its node is down. They do not wait while a timer runs out.
+    pub fn without_lost(&mut self, site: u32) -> u32 {
+        if self.node(site).is_up { site } else { self.site(&[self.local(site)]) }
+    }
+
     /// Whether a reaction leaves its node as it was, and tells no client anything.
     pub fn is_silent(&self, local: u32, reaction: usize) -> bool {
         let reaction = &self.reactions.all[reaction];
@@ -85,7 +174,7 @@ impl<'a> Sites<'a> {
     /// The reactions of a state to a message that are eager.
     pub fn eager(&mut self, local: u32, message: u32) -> impl Iterator<Item = usize> {
         let all =
-            if self.are_repeated { self.reactions.of(local, message) } else { Span::default() };
+            if self.network.keeps { self.reactions.of(local, message) } else { Span::default() };
         let this = &*self;
         all.indices()
             .filter(move |it| this.is_silent(local, *it) && this.reactions.all[*it].crashes == 0)
@@ -98,28 +187,18 @@ impl<'a> Sites<'a> {
     }
 
     fn find_moves(&mut self, site: u32, node: usize) -> Span {
-        let (local, mut stimuli) = (self.local(site), self.keys.get(site)[1..].to_vec());
-        stimuli.dedup();
-        let state = &self.reactions.locals[local as usize].node;
-        let mut others: Vec<Action> =
-            state.timers.iter().map(|it| Action::Timer(it.value.clone())).collect();
-        if !state.is_up {
-            stimuli.clear();
-            others.push(Action::Restart { lost_disk: false });
-        } else if self.reactions.may_crash(local) {
-            others.push(Action::Crash { loses: 0 });
-        }
-        let messages = stimuli.len();
-        stimuli.extend(others.into_iter().map(|action| self.reactions.stimulus(node, action)));
+        let (local, Network { is_exact, keeps, .. }) = (self.local(site), self.network);
         let mut moves = vec![];
-        for (at, stimulus) in stimuli.into_iter().enumerate() {
-            let is_timeout =
-                matches!(self.reactions.stimuli[stimulus as usize].action, Action::Timer(_));
-            for reaction in self.reactions.of(local, stimulus).indices() {
+        for (stimulus, cause, kind) in self.causes(site, node) {
+            for reaction in self.reactions.of(local, cause).indices() {
                 let it = &self.reactions.all[reaction];
-                let is_eager = self.are_repeated && at < messages && it.crashes == 0;
-                if !(self.is_silent(local, reaction) && (is_eager || it.sends.is_empty())) {
-                    moves.push(Move { stimulus, reaction: reaction as u32, is_timeout });
+                let is_eager = keeps && kind == Kind::Receive && it.crashes == 0;
+                // Taking a message out of an exact inbox is a change.
+                let matters = is_exact || kind == Kind::Timer;
+                if matters
+                    || !(self.is_silent(local, reaction) && (is_eager || it.sends.is_empty()))
+                {
+                    moves.push(Move { stimulus, reaction: reaction as u32, kind });
                 }
             }
         }
@@ -128,18 +207,64 @@ impl<'a> Sites<'a> {
         span
     }
 
-    /// The site after a reaction, and the messages that it sends, in its eager reactions too.
+    /// What can happen at a site: the stimulus that it uses up, the one that the node reacts to, and the kind of move.
+    fn causes(&mut self, site: u32, node: usize) -> Vec<(u32, u32, Kind)> {
+        let (network, local, is_up) = (self.network, self.local(site), self.node(site).is_up);
+        let (mut causes, mut next) = (vec![], self.inbox(site).to_vec());
+        next.dedup_by_key(|it| if network.is_ordered { self.sender(*it) } else { *it as usize });
+        for it in next {
+            causes.extend(is_up.then_some((it, it, Kind::Receive)));
+            if !network.is_exact {
+                continue;
+            }
+            causes.extend((is_up && network.repeats).then_some((it, it, Kind::Repeat)));
+            if let Action::Receive { from, message } =
+                self.reactions.stimuli[it as usize].action.clone()
+                && (network.loses || !is_up)
+            {
+                causes.push((
+                    it,
+                    self.reactions.stimulus(node, Action::Lose { from, message }),
+                    Kind::Lose,
+                ));
+            }
+        }
+        let state = &self.reactions.locals[local as usize];
+        for (it, timer) in state.timers.iter().zip(&state.node.timers) {
+            let is_hasty = network.has_rounds && !timer.is_ripe;
+            causes.push((*it, *it, if is_hasty { Kind::HastyTimer } else { Kind::Timer }));
+        }
+        let fault = match is_up {
+            true => self.reactions.may_crash(local).then_some(Action::Crash { loses: 0 }),
+            false => network.restarts.then_some(Action::Restart { lost_disk: false }),
+        };
+        let fault = fault.map(|action| self.reactions.stimulus(node, action));
+        causes.extend(fault.map(|it| (it, it, Kind::Outside)));
+        causes
+    }
+
+    /// Whether a node will never receive a message again.
+    fn is_gone(&self, local: u32) -> bool {
+        !self.network.restarts && !self.reactions.locals[local as usize].node.is_up
+    }
+
+    /// The site after a move, and the messages that it sends, in its eager reactions too.
     #[inline]
-    pub fn after(&mut self, site: u32, stimulus: u32, reaction: u32) -> (u32, Span) {
-        self.after_reaction.get(site, reaction).unwrap_or_else(|| {
+    pub fn after(&mut self, site: u32, it: Move) -> (u32, Span) {
+        let is_repeated = it.kind == Kind::Repeat;
+        let variant = 2 * it.reaction + u32::from(is_repeated);
+        self.after_reaction.get(site, variant).unwrap_or_else(|| {
             let mut key = self.keys.get(site).to_vec();
-            if let (false, Ok(at)) = (self.are_repeated, key[1..].binary_search(&stimulus)) {
+            let used = key[1..].iter().position(|message| *message == it.stimulus);
+            if let Some(at) = used.filter(|_| !self.network.keeps && !is_repeated) {
                 key.remove(1 + at);
             }
-            let it = &self.reactions.all[reaction as usize];
-            key[0] = it.local;
-            let next = self.changed(&key, 1..key.len(), Some(self.local(site)), it.sends.clone());
-            self.after_reaction.insert(site, reaction, next)
+            let reaction = &self.reactions.all[it.reaction as usize];
+            key[0] = reaction.local;
+            key.truncate(if self.is_gone(key[0]) { 1 } else { key.len() });
+            let sends = reaction.sends.clone();
+            let next = self.changed(&key, 1..key.len(), Some(self.local(site)), sends);
+            self.after_reaction.insert(site, variant, next)
         })
     }
 
@@ -148,8 +273,15 @@ impl<'a> Sites<'a> {
     pub fn with_message(&mut self, site: u32, message: u32) -> (u32, Span) {
         self.after_message.get(site, message).unwrap_or_else(|| {
             let mut key = self.keys.get(site).to_vec();
-            let next = match key[1..].binary_search(&message) {
-                Ok(_) if self.are_repeated => (site, Span::default()),
+            let place = match self.network.is_ordered {
+                true => {
+                    Err(key[1..].partition_point(|it| self.sender(*it) <= self.sender(message)))
+                }
+                false => key[1..].binary_search(&message),
+            };
+            let next = match place {
+                _ if self.is_gone(key[0]) => (site, Span::default()),
+                Ok(_) if self.network.keeps => (site, Span::default()),
                 Ok(at) | Err(at) => {
                     key.insert(1 + at, message);
                     self.changed(&key, 1 + at..2 + at, None, vec![])
@@ -189,7 +321,7 @@ impl<'a> Sites<'a> {
             let old = &self.sent[old.indices()];
             sends.extend(self.sent[eager.indices()].iter().filter(|it| !old.contains(it)));
         }
-        if self.are_repeated {
+        if self.network.keeps {
             sends.sort_unstable();
             sends.dedup();
         }
@@ -199,7 +331,7 @@ impl<'a> Sites<'a> {
     /// The messages of the eager reactions of a state to a message.
     #[inline]
     fn eager_sends(&mut self, local: u32, message: u32) -> Span {
-        if !self.are_repeated {
+        if !self.network.keeps {
             return Span::default();
         }
         self.eager_sends.get(local, message).unwrap_or_else(|| {

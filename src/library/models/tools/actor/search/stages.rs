@@ -1,14 +1,23 @@
 //! A model check as a series of searches: one for each way in which the nodes can start, within bounds that may rise.
+//! The check of progress follows.
 
-use super::super::design::{Condition, Design};
+use super::super::design::Design;
+use super::super::gaps::Gaps;
+use super::super::pledge::Condition;
 use super::super::replay::Replay;
+use super::super::shorten::shortened;
 use super::super::step::{Action, Step};
 use super::super::world::World;
-use super::explore::{Limits, Space};
-use super::path::{shortened, steps};
-use super::reactions::{Failure, READS_CLOCK, Reactions};
+use super::explore::COUNTERS;
+use super::network::Network;
+use super::path::steps;
+use super::progress::{Progress, Searches};
+use super::reactions::{Failure, READS_CLOCK};
 use super::result::{Bounds, Coverage, ModelCheck, SearchEnd};
-use crate::fuzz::FaultKind;
+use super::rising::{Next, Rising};
+use super::space::{Limits, Space};
+use crate::cluster::Seen;
+use crate::fuzz::{Consistency, FaultKind};
 use pillars_core::deadline::Deadline;
 use pillars_core::watchdog::Watch;
 use std::sync::Arc;
@@ -18,8 +27,12 @@ use std::time::Duration;
 const SET: (usize, usize) = (10_000_000, 2_000_000_000);
 const RISING: (usize, usize) = (1_000_000, 500_000_000);
 
-/// The bounds rise no further than this.
-const HIGHEST: Bounds = Bounds { requests: 4, crashes: 2, timeouts: 6 };
+/// The most searches with rising bounds, and the most states of one that is compared with those of lower bounds.
+const SEARCHES: usize = 2_000;
+const COMPARED: usize = 20_000;
+
+const UNREPEATABLE: &str = "a run that the search has found cannot be repeated; a handler may depend \
+                            only on its node's fields and on its context";
 
 /// The most ways in which the nodes together may choose when they start.
 const STARTS: usize = 10_000;
@@ -31,6 +44,7 @@ pub(super) struct Stages {
     before: Vec<Step>,
     pub bounds: Option<Bounds>,
     pub depth: usize,
+    pub is_coarse: bool,
     pub prunes: Vec<Condition>,
     pub goal: Option<(String, Condition)>,
     pub states: Option<usize>,
@@ -43,6 +57,8 @@ struct Searched {
     coverage: Coverage,
     found: Option<Replay>,
     has_more_timeouts: bool,
+    /// The number of states apart from their crashes and timeouts, if it is small.
+    distinct: Option<usize>,
 }
 
 impl Stages {
@@ -53,6 +69,7 @@ impl Stages {
             before,
             bounds,
             depth: usize::MAX,
+            is_coarse: false,
             prunes: vec![],
             goal,
             states,
@@ -63,96 +80,138 @@ impl Stages {
 
     pub fn run(&self) -> Result<ModelCheck, String> {
         let _watch = Watch::begin();
-        let mut space = Space::new(&self.design, &self.prunes, self.goal.as_ref().map(|it| &it.1));
+        let (design, goal) = (&*self.design, self.goal.as_ref().map(|it| &it.1));
+        let mut space = Space::new(design, Network::for_safety(design), &self.prunes, goal);
         let (states, memory) = if self.bounds.is_some() { SET } else { RISING };
         let limits = Limits {
             states: self.states.unwrap_or(states),
+            effort: usize::MAX,
             memory: self.memory.unwrap_or(memory),
             depth: self.depth,
+            is_coarse: self.is_coarse,
             deadline: Deadline::after(self.time),
         };
-        let (searches, found) = match self.bounds {
+        let starts = self.starts()?;
+        let (searches, mut found) = match self.bounds {
             Some(bounds) => {
-                let Searched { coverage, found, .. } = self.search(&mut space, bounds, limits)?;
+                let Searched { coverage, found, .. } =
+                    self.search(&mut space, &starts, bounds, limits)?;
                 (vec![coverage], found)
             }
-            None => self.rise(&mut space, limits)?,
+            None => self.rise(&mut space, &starts, limits)?,
         };
-        let goal = self.goal.as_ref().map(|(name, _)| name.clone());
-        let assumptions = self.assumptions(&space.sites.reactions);
-        Ok(ModelCheck { searches, found, goal, assumptions })
+        let mut seen = Seen { sighted: space.sighted, ..space.sites.reactions.seen };
+        let (assumptions, successes) = (self.assumptions(&space), space.histories.successes());
+        drop(space);
+        let has_failed = |it: &Coverage| matches!(it.end, SearchEnd::Flood | SearchEnd::Time);
+        // The judge of the labs has its own runs for progress.
+        let goes_on = found.is_none() && goal.is_none() && !design.has_patient_clients;
+        let progress = (goes_on && design.promises_progress() && !searches.iter().any(has_failed))
+            .then(|| {
+                let (prunes, bounds, states) = (&self.prunes[..], self.bounds, self.states);
+                let worlds: Vec<World> = starts.iter().map(|start| self.world(start)).collect();
+                Searches { design, prunes, bounds, states, limits }.run(&worlds)
+            });
+        if let Some(Progress { found: Some(steps), .. }) = &progress {
+            found = Some(Replay::of(&self.design, steps)).filter(|run| run.broken().is_some());
+            found.as_ref().ok_or(UNREPEATABLE)?;
+        }
+        let before = self.world(&starts[0]);
+        seen |= Seen { sighted: before.dues.sighted, ..before.seen };
+        seen.due = progress.as_ref().map_or(u32::MAX, |it| it.due);
+        let Gaps { never, mut doubt } = design.gaps(seen, &successes);
+        if searches.iter().all(|it| it.transitions == 0) {
+            doubt.get_or_insert_with(|| "no step changed the state of the system".to_owned());
+        }
+        let described = progress.as_ref().map(|it| it.described(design));
+        Ok(ModelCheck {
+            searches,
+            is_coarse: self.is_coarse,
+            never: if found.is_none() { never } else { vec![] },
+            found,
+            goal: self.goal.as_ref().map(|(name, _)| name.clone()),
+            assumptions: format!(
+                "{assumptions} {}",
+                described.as_deref().unwrap_or("Progress is not checked.")
+            ),
+            doubt: progress.and_then(|it| it.doubt(design)).or(doubt),
+        })
     }
 
-    /// Searches within ever higher bounds, those that promise to be cheapest first.
+    /// Searches within ever higher bounds.
     fn rise(
         &self,
         space: &mut Space,
+        starts: &[Vec<Step>],
         mut limits: Limits,
     ) -> Result<(Vec<Coverage>, Option<Replay>), String> {
-        let allows = |kind| self.design.fuzzer.allows(kind);
-        let has_crashes = allows(FaultKind::Crash) && allows(FaultKind::Restart);
-        let requests = usize::from(self.design.object.has_clients());
-        let mut open = vec![(0, Bounds { requests, ..Bounds::default() })];
-        let mut done: Vec<Coverage> = vec![];
-        let (mut found, all) = (None, limits.states);
-        while let Some(at) = cheapest(&open) {
-            let (_, bounds) = open.remove(at);
+        let (design, all) = (&self.design, limits.states);
+        let can_tell = space.network.restarts || space.network.is_exact || space.sees_crashes();
+        let has_crashes = design.fuzzer.allows(FaultKind::Crash) && can_tell;
+        let has_clients = design.object.has_clients();
+        let mut rising = Rising::new(Bounds { requests: has_clients.into(), ..Bounds::default() });
+        while let Some(Next { bounds, estimate, is_coarse, is_only }) = rising.next() {
             // One search may not use up everything, unless it is the only one.
-            let share = if open.is_empty() { limits.states } else { limits.states / 2 };
-            if share < (all / 100).max(1)
-                || done.iter().any(|it| !it.is_complete() && bounds.include(it.bounds))
-            {
+            let share = if is_only { limits.states } else { limits.states / 2 };
+            if share < (all / 25).max(1) {
                 continue;
             }
-            let searched = self.search(space, bounds, Limits { states: share, ..limits })?;
-            let Searched { coverage, has_more_timeouts, .. } = searched;
-            let (states, end) = (coverage.states, coverage.end);
-            limits.states = limits.states.saturating_sub(states);
-            let higher = [
-                (requests > 0).then_some((20, Bounds { requests: bounds.requests + 1, ..bounds })),
-                has_crashes.then_some((5, Bounds { crashes: bounds.crashes + 1, ..bounds })),
-                has_more_timeouts
-                    .then_some((10, Bounds { timeouts: bounds.timeouts + 1, ..bounds })),
-            ];
-            for (growth, next) in higher.into_iter().flatten().filter(|_| coverage.is_complete()) {
-                match open.iter_mut().find(|(_, other)| *other == next) {
-                    Some((estimate, _)) => *estimate = (growth * states).max(*estimate),
-                    None if HIGHEST.include(next) && done.iter().all(|it| it.bounds != next) => {
-                        open.push((growth * states, next));
-                    }
-                    None => {}
-                }
+            // A complete search that is much larger than expected gives way to a coarse one.
+            let is_coarse = is_coarse || limits.is_coarse || estimate > share;
+            let share = if is_coarse || is_only { share } else { share.min(estimate + all / 10) };
+            let effort = space.effort();
+            let own = Limits { states: share, effort: effort + share, is_coarse, ..limits };
+            let Searched { coverage, found, has_more_timeouts, distinct } =
+                self.search(space, starts, bounds, own)?;
+            let cost = coverage.states.max(space.effort() - effort).max(all / SEARCHES);
+            limits.states = limits.states.saturating_sub(cost);
+            let has_nodes = bounds.crashes < design.roles.nodes();
+            let may_crash = has_crashes && (has_nodes || space.network.restarts);
+            // A crash that only a condition sees leads to no new state.
+            let must_crash = has_nodes && space.sees_crashes();
+            let end = coverage.end;
+            if end == SearchEnd::States && !is_coarse {
+                rising.retry(bounds, estimate);
             }
-            done.push(coverage);
-            found = searched.found;
-            if !matches!(end, SearchEnd::Complete | SearchEnd::Depth | SearchEnd::States) {
-                break;
+            rising.add(
+                coverage,
+                distinct,
+                [has_clients, may_crash, has_more_timeouts],
+                [false, must_crash, false],
+            );
+            if !matches!(
+                end,
+                SearchEnd::Complete | SearchEnd::Depth | SearchEnd::Coarse | SearchEnd::States
+            ) {
+                return Ok((rising.widest(), found));
             }
         }
-        let is_included = |it: &Coverage| {
-            let includes =
-                |other: &Coverage| other.is_complete() && other.bounds.include(it.bounds);
-            done.iter().any(|other| other.bounds != it.bounds && includes(other))
-        };
-        Ok((done.iter().filter(|it| !is_included(it)).cloned().collect(), found))
+        Ok((rising.widest(), None))
+    }
+
+    /// The world at the end of a schedule, after its pending syncs.
+    fn world(&self, start: &[Step]) -> World<'_> {
+        let mut world = World::after(&self.design, start, false);
+        for node in 0..world.nodes.len() {
+            while world.take(&Step::new(node, Action::Sync)) {}
+        }
+        world
     }
 
     /// Searches within one set of bounds, from each way in which the nodes can start.
     fn search(
         &self,
         space: &mut Space,
+        starts: &[Vec<Step>],
         bounds: Bounds,
         mut limits: Limits,
     ) -> Result<Searched, String> {
         let end = SearchEnd::Complete;
         let coverage = Coverage { bounds, states: 0, transitions: 0, pruned: 0, depth: 0, end };
-        let mut searched = Searched { coverage, found: None, has_more_timeouts: false };
-        let starts = self.starts()?;
+        let mut searched =
+            Searched { coverage, found: None, has_more_timeouts: false, distinct: Some(0) };
         for (number, start) in starts.iter().enumerate() {
-            let mut world = World::after(&self.design, start, false);
-            for node in 0..world.nodes.len() {
-                while world.take(&Step::new(node, Action::Sync)) {}
-            }
+            let world = self.world(start);
             let coverage = &mut searched.coverage;
             if world.breach.is_some() {
                 (coverage.states, coverage.end) = (coverage.states + 1, SearchEnd::Broken);
@@ -168,7 +227,10 @@ impl Stages {
             coverage.transitions += tree.transitions;
             coverage.pruned += tree.pruned;
             coverage.depth = coverage.depth.max(tree.depth);
-            searched.has_more_timeouts |= tree.has_more_timeouts;
+            searched.has_more_timeouts |= tree.is_bounded;
+            let is_compared = self.bounds.is_none() && coverage.states <= COMPARED;
+            searched.distinct =
+                searched.distinct.filter(|_| is_compared).map(|it| it + tree.distinct(COUNTERS));
             if let Some(Failure::Unsuitable(why)) = &space.sites.reactions.failure {
                 return Err(why.clone());
             }
@@ -176,10 +238,11 @@ impl Stages {
                 coverage.end = tree.end;
             }
             if matches!(tree.end, SearchEnd::Broken | SearchEnd::Goal) {
-                let steps = steps(world, space, &tree.path(), bounds.crashes);
+                let path: Vec<u32> = tree.path().iter().map(|(_, reaction)| *reaction).collect();
+                let steps = steps(world, space, &path, None, bounds.crashes);
                 searched.found = Some(self.replay(&steps, tree.end)?);
             }
-            if !coverage.is_complete() {
+            if !coverage.is_through() {
                 coverage.depth = if number + 1 == starts.len() { tree.depth } else { 0 };
                 break;
             }
@@ -224,19 +287,21 @@ impl Stages {
             (None, None) => false,
         };
         if !is_found(&whole) {
-            return Err(
-                "a run that the search has found cannot be repeated; a handler may depend \
-                        only on its node's fields and on its context"
-                    .to_owned(),
-            );
+            return Err(UNREPEATABLE.to_owned());
         }
         let fixed = self.before.len().max(whole.nodes.len());
-        let steps = shortened(&self.design, whole.steps.clone(), fixed, is_found);
+        let attempt = |steps: &[Step]| {
+            let world = World::after(&self.design, steps, false);
+            let is_kept =
+                is_found(&world) && world.latest.haste.is_some() <= whole.latest.haste.is_some();
+            (is_kept.then_some(world.steps), 0)
+        };
+        let steps = shortened(whole.steps.clone(), (fixed, 1), usize::MAX, &attempt);
         Ok(Replay::of(&self.design, &steps))
     }
 
-    fn assumptions(&self, reactions: &Reactions) -> String {
-        let design = &self.design;
+    fn assumptions(&self, space: &Space) -> String {
+        let (design, reactions) = (&self.design, &space.sites.reactions);
         let mut promises: Vec<&str> = design.invariants.iter().map(|(name, _)| *name).collect();
         if design.object.has_clients() && design.fuzzer.consistency.is_safety() {
             promises.push(design.fuzzer.consistency.name());
@@ -245,24 +310,18 @@ impl Stages {
             promises.push("the nodes' committed entries agree");
         }
         promises.push("no handler fails");
-        let repeated = if design.fuzzer.allows(FaultKind::Duplication) { ", repeated" } else { "" };
-        let lost = if design.fuzzer.allows(FaultKind::Loss) { "lost" } else { "delayed" };
-        let mut text = format!(
-            "Checked: {}. Messages may be {lost}{repeated} and reordered. Progress is not checked.",
-            promises.join("; ")
-        );
+        promises.dedup();
+        let mut text =
+            format!("Checked: {}. {}", promises.join("; "), space.network.described(design));
+        if design.fuzzer.consistency == Consistency::Eventual {
+            text += " Only fuzz checks eventual consistency.";
+        }
         if design.monitor.is_some() {
-            text += " Nor are the replica's own properties.";
+            text += " The replica's own properties are not checked.";
         }
         if reactions.has_fixed_draws {
             text += " The replicas' random numbers are fixed.";
         }
         text
     }
-}
-
-/// The index of the bounds with the lowest estimate of states, among those that include no others.
-fn cheapest(open: &[(usize, Bounds)]) -> Option<usize> {
-    let is_lowest = |it: Bounds| open.iter().all(|(_, other)| *other == it || !it.include(*other));
-    (0..open.len()).filter(|at| is_lowest(open[*at].1)).min_by_key(|at| open[*at].0)
 }

@@ -1,12 +1,15 @@
 //! One run of a simulation: the nodes, the clients, and the simulated network that connects them.
 
+mod asking;
+
 use super::audit::REPLACED;
 use super::auditor::Auditor;
 use super::brief::brief;
-use super::clients::{Calls, Mix};
+use super::clients::{CHANGES, Calls};
 use super::machine::Machine;
 use super::nodes::{Input, Nodes, Turn, UNDER_WAY};
 use super::outcome::{Asked, LogChange, Outcome};
+use super::pace::Timers;
 use super::property::{Broken, FLOODS, caught};
 use super::saboteur::NodeStep;
 use super::scenario::Scenario;
@@ -14,7 +17,9 @@ use super::schedule::Schedule;
 use super::script::{Draws, Happens, Script};
 use super::spacetime::SpaceTime;
 use super::tracer::Tracer;
+use super::watched::Watched;
 use super::workload::Workload;
+use asking::Client;
 use pillars_core::sim::Rng;
 use pillars_core::watchdog::{Watch, watched};
 
@@ -50,26 +55,21 @@ pub(crate) struct Ended {
     drawn: SpaceTime,
     taken: Option<Schedule>,
     notes: Vec<(f64, String)>,
+    watched: Watched,
 }
 
 impl Ended {
     /// The outcome, the diagram, and the steps that did happen if the run followed a schedule.
     pub fn with<O: Workload>(self, calls: Calls<O>) -> (Outcome<O>, SpaceTime, Option<Schedule>) {
-        let Self { asked, settled, messages, steps, run, broken, logs, drawn, taken, notes } = self;
+        let Self { asked, settled, messages, steps, run, broken, logs, watched, .. } = self;
         let mut history = calls.history;
-        for (time, text) in notes {
+        for (time, text) in self.notes {
             history.note(time, &text);
         }
-        (Outcome { history, asked, settled, messages, steps, run, broken, logs }, drawn, taken)
+        let outcome =
+            Outcome { history, asked, settled, messages, steps, run, broken, logs, watched };
+        (outcome, self.drawn, self.taken)
     }
-}
-
-/// A client: the request that it waits for, and the number of final reads that it has made.
-#[derive(Clone, Default)]
-struct Client {
-    waits: Option<usize>,
-    finals: usize,
-    is_done: bool,
 }
 
 struct Run<'a> {
@@ -82,8 +82,9 @@ struct Run<'a> {
     requests: Vec<(usize, Asked)>,
     /// The number of calls that clients have made, excluding final reads.
     made: usize,
-    /// The number of final reads of each client.
+    /// The number of final reads of each client, and of the changes after them once these have begun.
     finals: usize,
+    changes: Option<usize>,
     thinking: Rng,
     mix: Rng,
     settled: Option<f64>,
@@ -93,6 +94,7 @@ struct Run<'a> {
     auditor: Option<Auditor>,
     /// The violation that the auditor has found. It does not end the run.
     replaced: Option<Broken>,
+    timers: Timers,
 }
 
 /// The number of events between two checks whether the user has interrupted the cell.
@@ -113,6 +115,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         machine: Machine::new(scenario, scenario.seed, number),
         tracer: is_drawn.then(|| Tracer::new(names())),
         finals: nodes.clients().final_reads(scenario.keys),
+        changes: None,
         nodes,
         turn: Turn::new(stream("replicas")),
         clients: vec![Client::default(); scenario.clients],
@@ -125,6 +128,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         steps: 0,
         auditor: scenario.audit.map(|it| Auditor::new(&scenario.roles, it, allowance)),
         replaced: None,
+        timers: Timers::default(),
     };
     run.machine.script = schedule.map(|schedule| Box::new(schedule.script()));
     if matches!(run.machine.script.as_deref(), Some(Script::Follows(_))) {
@@ -142,6 +146,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         run: number,
         broken: run.replaced.or(run.broken),
         notes,
+        watched: run.nodes.watched(run.timers),
         logs,
         drawn,
         taken: schedule.zip(run.machine.script).map(|(schedule, script)| schedule.taken(*script)),
@@ -164,8 +169,8 @@ impl Run<'_> {
         let troubled = scenario.troubled().filter(|_| scenario.patience.is_none());
         let settled = scenario.until.max(troubled.map_or(0.0, |it| it.end)) + scenario.settling;
         self.machine.settle_at(settled);
-        // Each final read of a client takes at most one timeout.
-        let reading = (self.finals as f64 + 1.0) * (scenario.timeout + 1.0);
+        let changes = scenario.final_changes.map_or(0, |_| CHANGES);
+        let reading = (self.finals + changes + 1) as f64 * self.final_turn();
         let end = settled + scenario.patience.unwrap_or(reading) + self.turn_of(clients);
         let mut batch = 0;
         while let Some(happens) = self.machine.next(end) {
@@ -223,7 +228,8 @@ impl Run<'_> {
                     auditor.crashes(node, self.nodes, now);
                     self.notes_violation();
                 }
-                self.nodes.crash(node, &mut self.turn.random);
+                self.nodes.crash(node, &mut self.turn.random, now);
+                self.checks(node);
             }
         }
     }
@@ -260,6 +266,7 @@ impl Run<'_> {
         }
         self.sends(node);
         for (delay, name) in self.turn.timers.drain(..) {
+            self.timers.add(delay, false);
             self.machine.set_timer(node, delay, name);
         }
         let begins_sync = std::mem::take(&mut self.turn.begins_sync);
@@ -329,11 +336,7 @@ impl Run<'_> {
                 tracer.keeps(node, now, compacted, entries);
             }
         }
-        if self.scenario.is_watched
-            && let Some((property, what)) = self.nodes.violation(node)
-        {
-            self.breaks(node, property, what);
-        }
+        self.checks(node);
         if self.steps > self.scenario.steps {
             let what = format!(
                 "the replicas took {} steps in {now:.0} ms and have not come to rest; does one send \
@@ -341,6 +344,15 @@ impl Run<'_> {
                 self.scenario.steps
             );
             self.floods(node, what, " Allow more by Scenario::steps");
+        }
+    }
+
+    #[inline]
+    fn checks(&mut self, node: usize) {
+        if self.scenario.is_watched
+            && let Some((property, what)) = self.nodes.violation(node)
+        {
+            self.breaks(node, property, what);
         }
     }
 
@@ -384,110 +396,5 @@ impl Run<'_> {
             );
             self.floods(node, what, "");
         }
-    }
-
-    /// Passes the replies and refusals of a step to the clients that wait. Returns whether one got a reply.
-    #[inline]
-    fn answers(&mut self) -> bool {
-        let (now, mut has_answered) = (self.machine.now(), false);
-        for at in 0..self.turn.replies.len() {
-            let client = self.waiting_for(self.turn.replies[at]);
-            self.nodes.clients().returns(client, now);
-            if let Some(client) = client {
-                has_answered = true;
-                self.goes_on(client);
-            }
-        }
-        for at in 0..self.turn.refusals.len() {
-            if let Some(client) = self.waiting_for(self.turn.refusals[at]) {
-                self.nodes.clients().fails(client, now);
-                self.goes_on(client);
-            }
-        }
-        self.turn.replies.clear();
-        self.turn.refusals.clear();
-        has_answered
-    }
-
-    /// The client that waits for the answer to this request, if one does.
-    fn waiting_for(&self, request: usize) -> Option<usize> {
-        let (client, _) = *self.requests.get(request)?;
-        (self.clients[client].waits == Some(request)).then_some(client)
-    }
-
-    /// Schedules a client's next request after its operation has ended.
-    fn goes_on(&mut self, client: usize) {
-        self.clients[client].waits = None;
-        let delay = match self.settled {
-            None => self.scenario.think * self.thinking.exponential(),
-            Some(_) => 0.0,
-        };
-        self.machine.ask_after(delay, client);
-    }
-
-    fn asks(&mut self, client: usize, reads: Option<bool>) {
-        let (scenario, now) = (self.scenario, self.machine.now());
-        let Some(state) = self.clients.get_mut(client).filter(|it| it.waits.is_none()) else {
-            return;
-        };
-        let is_final = self.settled.is_some();
-        if is_final && state.finals == self.finals {
-            return state.is_done = true;
-        } else if is_final {
-            self.nodes.clients().invoke_final(client, state.finals, now);
-            state.finals += 1;
-        } else if now >= scenario.until {
-            return;
-        } else {
-            self.nodes.clients().invoke(
-                client,
-                self.made,
-                Mix::of(scenario, reads),
-                &mut self.mix,
-                now,
-            );
-            self.made += 1;
-        }
-        let (node, request) = (client % scenario.roles[0], self.requests.len());
-        self.requests.push((client, Asked { node, is_final }));
-        state.waits = Some(request);
-        if self.machine.is_down(node) {
-            // The node is down, so the request fails at once and has no effect.
-            self.nodes.clients().fails(client, now);
-            return self.goes_on(client);
-        }
-        self.machine.call(node, request);
-        if scenario.patience.is_none() {
-            self.machine.give_up_after(scenario.timeout, request);
-        }
-    }
-
-    fn gives_up(&mut self, request: usize) {
-        if let Some(client) = self.waiting_for(request) {
-            self.nodes.clients().times_out(client, self.machine.now());
-            self.goes_on(client);
-        }
-    }
-
-    /// Begins the final reads, which each client sends to its own node.
-    fn settles(&mut self) {
-        self.settled = Some(self.machine.now());
-        // A replica need not serve several clients at once, so the further clients of swarm testing read nothing.
-        if self.scenario.swarm.is_some() {
-            self.clients
-                .iter_mut()
-                .skip(self.scenario.nodes)
-                .for_each(|it| it.finals = self.finals);
-        }
-        for client in 0..self.clients.len() {
-            let delay = self.turn_of(client);
-            self.machine.ask_after(delay, client);
-        }
-    }
-
-    /// How long a client waits with its final reads. If they could abort each other, the clients take turns.
-    fn turn_of(&mut self, client: usize) -> f64 {
-        let before = if self.nodes.clients().may_abort() { client * self.finals } else { 0 };
-        before as f64 * (self.scenario.timeout + 1.0)
     }
 }

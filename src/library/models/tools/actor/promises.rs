@@ -1,0 +1,166 @@
+//! The methods by which a system says what it promises, and what it assumes.
+
+use super::design::Design;
+use super::interface::Service;
+use super::pledge::{MOST, Pledge, Premise};
+use super::states::States;
+use super::system::System;
+use crate::fuzz::{Consistency, FaultKind, Liveness};
+use std::sync::Arc;
+
+impl<O: Service> System<O> {
+    /// Promises that a condition on the nodes' states holds after every step, also after a crash.
+    pub fn invariant(
+        self,
+        name: &'static str,
+        holds: impl Fn(&States) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.changed(|design| design.invariants.push((name, Arc::new(holds))))
+    }
+
+    /// Promises that a condition holds at some moment of some run. A check in which it never does is
+    /// empty, and does not hold. So "a node is inside" guards the invariant "at most one node is inside"
+    /// against a protocol that lets nobody in.
+    ///
+    /// # Panics
+    /// If there are more than 32 such conditions.
+    #[track_caller]
+    pub fn sometimes(
+        self,
+        name: &'static str,
+        holds: impl Fn(&States) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        has_room("System::sometimes", self.design.pledges.sometimes.len());
+        self.changed(|design| design.pledges.sometimes.push((name, Arc::new(holds))))
+    }
+
+    /// Promises that a condition holds at some moment of every run whose faults end.
+    ///
+    /// ```
+    /// # use pillars_tools::data;
+    /// # use pillars_tools::{actor::*, fuzz::*};
+    /// data! { struct Listener { has_heard: bool } }
+    /// impl Actor for Listener {
+    ///     type Object = NoClients;
+    ///     type Message = ();
+    ///     fn on_start(&mut self, cx: &mut Context<Self>) { cx.broadcast(()) } // only once
+    ///     fn on_message(&mut self, _: usize, _: (), _: &mut Context<Self>) { self.has_heard = true }
+    /// }
+    /// let system = System::of(2, |_| Listener { has_heard: false })
+    ///     .without(FaultKind::Crash)
+    ///     .eventually("all hear", |nodes| nodes.of::<Listener>().all(|it| it.has_heard));
+    /// let deadlock = system.model_check().counterexample().unwrap();
+    /// assert!(deadlock.schedule().contains("misses") && deadlock.schedule().ends_with("nothing more happens"));
+    /// assert!(system.without(FaultKind::Loss).model_check().holds());
+    /// ```
+    ///
+    /// # Panics
+    /// If there are more than 32 promises of progress.
+    #[track_caller]
+    pub fn eventually(
+        self,
+        name: &'static str,
+        holds: impl Fn(&States) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        let pledge = Pledge { name, premise: Premise::Start, outcome: Arc::new(holds) };
+        self.pledged("System::eventually", pledge)
+    }
+
+    /// Promises that whenever `premise` holds, `outcome` holds then or later, in every run whose faults
+    /// end. For a promise about each node, such as "whoever asks enters", call it once for each.
+    ///
+    /// # Panics
+    /// If there are more than 32 promises of progress.
+    #[track_caller]
+    pub fn leads_to(
+        self,
+        name: &'static str,
+        premise: impl Fn(&States) -> bool + Send + Sync + 'static,
+        outcome: impl Fn(&States) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        let (premise, outcome) = (Premise::Holds(Arc::new(premise)), Arc::new(outcome));
+        self.pledged("System::leads_to", Pledge { name, premise, outcome })
+    }
+
+    /// Promises that a condition holds whenever no message is in flight and no timer is set. If that
+    /// never happens, the check is empty, and does not hold.
+    ///
+    /// # Panics
+    /// If there are more than 32 promises of progress.
+    #[track_caller]
+    pub fn at_end(
+        self,
+        name: &'static str,
+        holds: impl Fn(&States) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        let pledge = Pledge { name, premise: Premise::Rest, outcome: Arc::new(holds) };
+        self.pledged("System::at_end", pledge)
+    }
+
+    /// Promises that every call gets a reply or a refusal once the faults are over, unless the node that
+    /// it was sent to crashes. By default only new calls must be answered, and those in flight may be lost.
+    ///
+    /// # Panics
+    /// If the system has no clients.
+    #[track_caller]
+    pub fn answers_every_call(self) -> Self {
+        assert!(
+            O::HAS_CLIENTS,
+            "System::answers_every_call: the system has no clients; say what must happen with \
+             eventually or leads_to"
+        );
+        self.changed(|design| design.answers_every_call = true)
+    }
+
+    /// Sets the consistency model of the clients' history (default: linearizability, which for
+    /// transactions is strict serializability).
+    ///
+    /// # Panics
+    /// If the model is not defined for the object.
+    #[track_caller]
+    pub fn consistency(self, consistency: Consistency) -> Self {
+        consistency.must_apply::<O>();
+        self.changed(|design| design.fuzzer.consistency = consistency)
+    }
+
+    /// Sets under which faults the system must make progress (default: even while a minority of each
+    /// role is down). That applies to requests, and to its other promises of progress.
+    pub fn liveness(self, liveness: Liveness) -> Self {
+        self.changed(|design| {
+            design.fuzzer.liveness = liveness;
+            design.states_liveness = liveness > Liveness::NotRequired;
+        })
+    }
+
+    /// Assumes that faults of this kind do not happen. The fuzzer, the model checker and a replay then
+    /// leave them out.
+    ///
+    /// | without | the system model |
+    /// |---|---|
+    /// | `Restart` | crash-stop: a node that crashes stays down. A protocol without a disk usually needs it |
+    /// | `Loss`, `Duplication` | reliable links: a partition only holds messages back |
+    /// | `Reordering` | FIFO links |
+    /// | `Delay`, `Pause`, `Partition` | a synchronous network: a timer waits until no message is in flight |
+    pub fn without(self, kind: FaultKind) -> Self {
+        self.changed(|design| design.fuzzer = design.fuzzer.clone().without(kind))
+    }
+
+    #[track_caller]
+    fn pledged(self, place: &str, pledge: Pledge) -> Self {
+        has_room(place, self.design.pledges.all.len());
+        self.changed(|design| design.pledges.all.push(pledge))
+    }
+
+    fn changed(mut self, change: impl FnOnce(&mut Design)) -> Self {
+        change(Arc::make_mut(&mut self.design));
+        self
+    }
+}
+
+#[track_caller]
+fn has_room(place: &str, count: usize) {
+    assert!(
+        count < MOST,
+        "{place}: a system may have {MOST} promises of this kind; join some into one condition"
+    );
+}

@@ -1,0 +1,70 @@
+//! A system as a protocol that the simulator can run.
+
+use super::design::Design;
+use super::interface::Service;
+use super::simulated::simulate;
+use super::step::Step;
+use super::world::World;
+use crate::cluster::{Calls, Load, Outcome, Plan, Protocol, Scenario, Schedule, SpaceTime};
+use std::sync::Arc;
+
+pub(crate) struct Simulation<'a, O: Service> {
+    pub(super) design: &'a Arc<Design>,
+    pub(super) load: Option<Load<O::Call>>,
+}
+
+impl<'a, O: Service> Simulation<'a, O> {
+    pub(super) const fn of(design: &'a Arc<Design>) -> Self {
+        Self { design, load: None }
+    }
+
+    /// The steps of a schedule without their times.
+    pub(super) fn steps(&self, schedule: &Schedule) -> Vec<Step> {
+        let mut steps = vec![];
+        self.carry_out(Plan::follow(schedule, false), Some(&mut steps));
+        steps
+    }
+
+    fn carry_out(
+        &self,
+        plan: Plan,
+        steps: Option<&mut Vec<Step>>,
+    ) -> (Outcome<O>, SpaceTime, Option<Schedule>) {
+        let mut calls = Calls::<O>::of(self.load.clone());
+        simulate(self.design, plan, &mut calls, steps, None).with(calls)
+    }
+}
+
+impl<O: Service> Protocol<O> for Simulation<'_, O> {
+    fn has_replicas(&self) -> bool {
+        self.design.has_replicas()
+    }
+
+    fn owes(&self) -> bool {
+        self.design.states_progress()
+    }
+
+    fn admits(&self, schedule: &Schedule) -> bool {
+        let assumed = &self.design.fuzzer;
+        !assumed.is_ordered() && !assumed.timers_wait() || {
+            let steps = self.steps(schedule);
+            let world = World::after(self.design, &steps, false);
+            world.latest.haste.is_none()
+                && (world.breach.is_some() || world.steps.len() == steps.len())
+        }
+    }
+
+    fn run(&self, scenario: &Scenario, number: u64) -> Outcome<O> {
+        self.carry_out(Plan::run(scenario, number, false), None).0
+    }
+
+    fn trace(&self, scenario: &Scenario, number: u64) -> (Outcome<O>, SpaceTime) {
+        let (outcome, drawn, _) = self.carry_out(Plan::run(scenario, number, true), None);
+        (outcome, drawn)
+    }
+
+    fn follow(&self, schedule: &Schedule, is_drawn: bool) -> (Outcome<O>, SpaceTime, Schedule) {
+        let (outcome, drawn, taken) = self.carry_out(Plan::follow(schedule, is_drawn), None);
+        (outcome, drawn, taken.unwrap_or_else(|| schedule.clone()))
+    }
+}

@@ -1,0 +1,117 @@
+//! Turns a simulated run that lacks progress into a short schedule that shows it.
+
+use super::design::Design;
+use super::ending::PATIENCE;
+use super::pledge::members;
+use super::shorten::shortened;
+use super::step::{Action, Ending, Step};
+use super::world::World;
+use crate::fuzz::ANSWERED;
+
+/// The most steps in which the nodes settle before a new request, and that show how a run without end begins.
+const SETTLING: usize = 400;
+const SHOWN: usize = 12;
+
+/// The number of steps that may be replayed to shorten a run.
+const EFFORT: usize = 300_000;
+
+pub(super) struct Starved<'a> {
+    pub design: &'a Design,
+    pub promise: &'a str,
+    /// Whether the messages that the steps leave in flight were lost.
+    pub loses: bool,
+    /// The requests that are made once the nodes have settled.
+    pub requests: Vec<Step>,
+}
+
+impl Starved<'_> {
+    /// The fewest of these steps after which the promise is broken, and how the run goes on from there.
+    pub fn shortest(&self, steps: &[Step]) -> Option<Vec<Step>> {
+        self.shortest_after(steps, self.design.roles.nodes())
+    }
+
+    /// The same, if the first `fixed` steps must stay.
+    pub fn shortest_after(&self, steps: &[Step], fixed: usize) -> Option<Vec<Step>> {
+        let attempt = |steps: &[Step]| {
+            let mut world = World::after(self.design, steps, false);
+            let used = world.steps.clone();
+            self.lose_all(&mut world);
+            let is_starved = self.finish(&mut world).is_some();
+            (is_starved.then_some(used), steps.len().max(world.number))
+        };
+        let steps = shortened(attempt(steps).0?, (fixed, usize::MAX), EFFORT, &attempt);
+        let mut world = World::after(self.design, &steps, false);
+        self.lose_all(&mut world);
+        // Now that the losses are steps, those that do not matter can go.
+        let needed = |steps: &[Step]| {
+            let mut world = World::after(self.design, steps, false);
+            (self.finish(&mut world).map(|_| steps.to_vec()), world.number)
+        };
+        let steps = shortened(world.steps, (steps.len(), usize::MAX), EFFORT, &needed);
+        self.finish(&mut World::after(self.design, &early_losses(self.design, &steps), false))
+    }
+
+    /// All of these steps, and how the run goes on from there.
+    pub fn whole(&self, steps: &[Step]) -> Option<Vec<Step>> {
+        let mut world = World::after(self.design, steps, false);
+        self.lose_all(&mut world);
+        self.finish(&mut world)
+    }
+
+    fn lose_all(&self, world: &mut World) {
+        let lost = world.deliverable().filter(|_| self.loses).map(Step::losing);
+        for step in lost.collect::<Vec<_>>() {
+            world.take(&step);
+        }
+    }
+
+    /// Lets a run go on without faults. Returns its steps if it breaks the promise.
+    fn finish(&self, world: &mut World) -> Option<Vec<Step>> {
+        if !self.requests.is_empty() {
+            world.settle(SETTLING, |_| false);
+            world.take(&Step::new(0, Action::Calm));
+        }
+        for (at, request) in self.requests.iter().enumerate() {
+            if at > 0 {
+                world.settle(SETTLING, World::is_paid);
+            }
+            world.take(&Step::new(request.node, request.action.clone())).then_some(())?;
+        }
+        // A promise about the nodes may yet come due.
+        let is_done = |world: &World| world.design.pledges.all.is_empty() && world.is_paid();
+        let (start, ending) = (world.steps.len(), world.settle(PATIENCE, is_done));
+        let since = match ending {
+            Ending::Rest => world.number,
+            Ending::Loop(length) => world.number - length,
+            Ending::Late => world.number.saturating_sub(PATIENCE / 2),
+        };
+        let (_, (promise, _)) = world.unpaid(since, ending == Ending::Rest)?;
+        // A run that needs none of its faults breaks the promise of a lower level.
+        let is_simpler = promise == ANSWERED && !self.requests.is_empty();
+        if world.breach.is_some() || promise != self.promise && !is_simpler {
+            return None;
+        }
+        let mut steps = world.steps.clone();
+        if ending == Ending::Late && !world.is_paid() {
+            let owed = members(world.dues.owed).map(|at| world.dues.since[at]);
+            let due = owed.min().map_or(0, |since| since + world.nodes.len());
+            steps.truncate(start.max(due) + SHOWN);
+        }
+        steps.push(Step::new(0, Action::End(ending)));
+        Some(steps)
+    }
+}
+
+/// The same steps, with each loss as early as it can be.
+fn early_losses(design: &Design, steps: &[Step]) -> Vec<Step> {
+    let (mut losses, others): (Vec<&Step>, Vec<&Step>) =
+        steps.iter().partition(|it| matches!(it.action, Action::Lose { .. }));
+    let mut world = World::start(design, steps, false);
+    for (at, step) in others.iter().enumerate() {
+        world.take(step);
+        // An equal message that arrives later may be this one.
+        let arrives = |loss: &Step| others[at + 1..].iter().any(|it| it.letter() == loss.letter());
+        losses.retain(|loss| arrives(loss) || !world.take(loss));
+    }
+    world.steps
+}

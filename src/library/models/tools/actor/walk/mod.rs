@@ -1,0 +1,273 @@
+//! Walks: random runs without time, each of which continues from a rare state that an earlier one has reached.
+//!
+//! A simulated run spends most of its steps on heartbeats, and must stumble on every stage of a deep mistake in a row. A walk
+//! makes something happen in each of its [phases](phase), and keeps a copy of each state with a new [signature]. The states
+//! that were met least often are continued most (Ecoffet and others, 2021), so each stage has to be found only once.
+
+mod phase;
+mod play;
+mod signature;
+
+use super::design::Design;
+use super::replay::Replay;
+use super::shorten::shortened;
+use super::step::Step;
+use super::value::Value;
+use super::world::World;
+use crate::cluster::Seen;
+use crate::fuzz::{FaultKind, Undecided};
+use phase::{Habits, Phase};
+use pillars_core::sim::{Rng, replicate};
+use play::play;
+use signature::signature;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+/// The number of independent trees of walks.
+const TREES: usize = 4;
+
+/// The phases of one walk, and the most of all walks in a row.
+const LENGTH: usize = 8;
+const DEPTH: usize = 60;
+
+/// The steps that it costs to begin a walk.
+const OVERHEAD: usize = 30;
+
+/// A tree ends when so many walks in a row have found no new signature.
+const BARREN: usize = 150;
+
+/// The number of steps that may be replayed to shorten a run, by phases and then by steps.
+const EFFORT: usize = 600_000;
+
+/// How a tree grows.
+#[derive(Clone, Copy)]
+struct Growth {
+    /// The share of the walks that begin at the start.
+    restarts: f64,
+    /// The number of states among which the rarest is continued, and how strongly their depth counts against them.
+    choices: usize,
+    aversion: i32,
+    /// The numbers of each record that are part of a signature.
+    detail: usize,
+    /// How often the group changes within a phase, and how often old messages arrive or a node crashes before one.
+    unrest: f64,
+}
+
+/// A log goes wrong after many changes of the leader, and a single decision within its first few ballots.
+const DEEP: Growth = Growth { restarts: 0.05, choices: 8, aversion: 0, detail: 2, unrest: 0.1 };
+const SHALLOW: Growth = Growth { restarts: 0.2, choices: 20, aversion: 3, detail: 5, unrest: 0.6 };
+
+pub(super) struct Walks<'a> {
+    pub design: &'a Arc<Design>,
+    /// Draws the call with a number.
+    pub call: &'a (dyn Fn(usize, &mut Rng) -> Value + Sync),
+    pub crashes: bool,
+    /// Whether a run that breaks a promise is shortened.
+    pub shortens: bool,
+}
+
+#[derive(Default)]
+pub(super) struct Walked {
+    pub count: usize,
+    /// A run that breaks a promise.
+    pub found: Option<Replay>,
+    pub seen: Seen,
+}
+
+impl Design {
+    /// Whether the system tolerates all that a walk does.
+    pub(super) fn can_walk(&self) -> bool {
+        let is_asynchronous = [FaultKind::Delay, FaultKind::Pause].map(|it| self.fuzzer.allows(it));
+        is_asynchronous == [true; 2] && !self.has_replicas() && self.roles.nodes() > 1
+    }
+}
+
+/// A state, and the phases that lead to it.
+struct Place<'a> {
+    world: World<'a>,
+    phases: Vec<Phase>,
+}
+
+impl Place<'_> {
+    fn copy(&self) -> Self {
+        Self { world: self.world.fork(), phases: self.phases.clone() }
+    }
+}
+
+/// For each signature, how often it has been met or continued, and one of its states unless all were too deep.
+#[derive(Default)]
+struct Archive<'a> {
+    numbers: BTreeMap<u64, usize>,
+    places: Vec<(u32, Option<Place<'a>>)>,
+}
+
+impl<'a> Archive<'a> {
+    fn rare(&mut self, growth: Growth, random: &mut Rng) -> Option<Place<'a>> {
+        let count = self.places.len();
+        let weight = |at: usize| {
+            let (visits, place) = self.places.get(at)?;
+            let depth = 1.0 + place.as_ref()?.phases.len() as f64;
+            Some((at, f64::from(*visits) * depth.powi(growth.aversion)))
+        };
+        let choices = (0..growth.choices).filter_map(|_| weight(random.below(count.max(1))));
+        let (at, _) = choices.min_by(|a, b| a.1.total_cmp(&b.1))?;
+        self.places[at].0 += 1;
+        self.places[at].1.as_ref().map(Place::copy)
+    }
+
+    /// Counts a state. Returns the number of its signature if the state is to be kept: it is the first or lies less deep, or
+    /// by chance, because states with one signature still differ.
+    fn meets(&mut self, signature: u64, depth: usize, random: &mut Rng) -> Option<usize> {
+        let at = *self.numbers.entry(signature).or_insert(self.places.len());
+        self.places.resize_with(self.numbers.len(), || (0, None));
+        let (visits, kept) = &mut self.places[at];
+        *visits += 1;
+        let is_lucky = random.uniform() < 0.3 / f64::from(*visits).sqrt();
+        let is_better = kept.as_ref().is_none_or(|it| depth < it.phases.len() || is_lucky);
+        (is_better && depth < DEPTH).then_some(at)
+    }
+}
+
+impl<'a> Walks<'a> {
+    /// Walks for at most about so many steps. `progress` is called now and then.
+    pub fn run(&self, seed: u64, steps: usize, progress: &(dyn Fn() + Sync)) -> Walked {
+        // The result is that of the trees up to the first that finds a mistake, however many threads there are.
+        let first = AtomicUsize::new(TREES);
+        let trees = replicate(TREES, |tree| {
+            let is_needed = || {
+                progress();
+                tree as usize <= first.load(Relaxed)
+            };
+            // All labs with walks replicate a log.
+            let growth =
+                if tree % 2 == 0 || self.design.has_patient_clients { DEEP } else { SHALLOW };
+            let grown =
+                self.tree(growth, &mut Rng::new(seed, tree, "walks"), steps / TREES, &is_needed);
+            if grown.1.is_some() {
+                first.fetch_min(tree as usize, Relaxed);
+            }
+            grown
+        });
+        let mut all = Walked::default();
+        for (tree, phases) in trees.into_iter().take(first.into_inner() + 1) {
+            all.seen |= tree.seen;
+            all.count += tree.count;
+            all.found = phases.map(|phases| self.replay(phases, progress));
+        }
+        all
+    }
+
+    /// Grows one tree. Also returns the phases of a run that breaks a promise.
+    fn tree(
+        &self,
+        growth: Growth,
+        random: &mut Rng,
+        mut budget: usize,
+        is_needed: &dyn Fn() -> bool,
+    ) -> (Walked, Option<Vec<Phase>>) {
+        let (mut walked, mut archive, mut barren) = (Walked::default(), Archive::default(), 0);
+        while budget > 0 && barren < BARREN && is_needed() {
+            pillars_core::interrupt::tick();
+            let rare = (random.uniform() >= growth.restarts).then(|| archive.rare(growth, random));
+            let mut place =
+                rare.flatten().unwrap_or_else(|| Place { world: self.start(), phases: vec![] });
+            let (start, answered) = (place.world.number, place.world.ledger.answered);
+            let (known, kept) =
+                (archive.places.len(), self.walk(&mut place, &mut archive, growth, random));
+            let world = &place.world;
+            budget = budget.saturating_sub(world.number - start + OVERHEAD);
+            barren = if archive.places.len() > known { 0 } else { barren + 1 };
+            walked.count += 1;
+            walked.seen |= Seen { sighted: world.dues.sighted, ..world.seen };
+            let may_fail = world.ledger.answered > answered || world.breach.is_some();
+            match if may_fail { self.fails(world) } else { Ok(false) } {
+                Ok(true) => return (walked, Some(place.phases)),
+                Ok(false) => kept.into_iter().for_each(|(at, it)| archive.places[at].1 = Some(it)),
+                Err(Undecided) => {}
+            }
+        }
+        (walked, None)
+    }
+
+    /// Continues a walk, and returns the states that are to be kept, each with the number of its signature.
+    fn walk(
+        &self,
+        place: &mut Place<'a>,
+        archive: &mut Archive,
+        growth: Growth,
+        random: &mut Rng,
+    ) -> Vec<(usize, Place<'a>)> {
+        let habits = Habits::draw(self.design, self.crashes, growth.unrest, random);
+        let (mut kept, mut last) = (vec![], None);
+        for _ in 0..LENGTH {
+            let phase = habits.phase(&place.world, place.phases.last(), self.call, random);
+            let before = place.world.number;
+            play(&mut place.world, &phase);
+            if place.world.number == before {
+                continue;
+            }
+            place.phases.push(phase);
+            if place.world.breach.is_some() {
+                break;
+            }
+            let signature = signature(&place.world, growth.detail);
+            if last.replace(signature) != Some(signature) {
+                let at = archive.meets(signature, place.phases.len(), random);
+                kept.extend(at.map(|at| (at, place.copy())));
+            }
+        }
+        kept
+    }
+
+    /// The start. The history is checked once after each walk, which is cheaper than after each reply.
+    fn start(&self) -> World<'a> {
+        let mut world = World::start(self.design, &[], false);
+        world.judges_history = false;
+        world
+    }
+
+    fn fails(&self, world: &World) -> Result<bool, Undecided> {
+        let Design { object, fuzzer, .. } = &**self.design;
+        Ok(world.breach.is_some() || !object.admits(fuzzer.consistency, &world.ledger)?)
+    }
+
+    /// The run of these phases. It is shortened by phases first, because a step names its message exactly, and so can be left
+    /// out only if no later message depends on it.
+    fn replay(&self, phases: Vec<Phase>, progress: &(dyn Fn() + Sync)) -> Replay {
+        let effort = if self.shortens { EFFORT } else { 0 };
+        let played = |phases: &[Phase]| {
+            let mut world = self.start();
+            phases.iter().for_each(|phase| play(&mut world, phase));
+            world
+        };
+        let fails = |world: &World| {
+            progress();
+            matches!(self.fails(world), Ok(true))
+        };
+        let by_phases = |phases: &[Phase]| {
+            let world = played(phases);
+            (fails(&world).then(|| phases.to_vec()), world.number)
+        };
+        let mut phases = shortened(phases, (0, usize::MAX), effort, &by_phases);
+        for at in (0..phases.len()).filter(|_| self.shortens) {
+            while let Some(simpler) = phases[at].simpler().into_iter().find(|it| {
+                fails(&played(
+                    &[&phases[..at], std::slice::from_ref(it), &phases[at + 1..]].concat(),
+                ))
+            }) {
+                phases[at] = simpler;
+            }
+        }
+        let by_steps = |steps: &[Step]| {
+            let mut world = self.start();
+            steps.iter().for_each(|step| _ = world.take(step));
+            (fails(&world).then_some(world.steps), steps.len())
+        };
+        let steps = played(&shortened(phases, (0, 1), effort, &by_phases)).steps;
+        Replay::of(
+            self.design,
+            &shortened(steps, (self.design.roles.nodes(), 8), effort, &by_steps),
+        )
+    }
+}

@@ -1,0 +1,137 @@
+//! The calls on registers that a workload makes, and the stale reads and lost writes in their history.
+
+use crate::consistency::{History, MultiValueReply, RegisterAccess, RegisterCall, RegisterReply};
+use pillars_core::sim::Rng;
+use std::collections::BTreeMap;
+
+/// A random read or write. Each write has a unique value, so the value of a read identifies its write.
+pub(super) fn register(number: usize, reads: f64, random: &mut Rng) -> RegisterCall {
+    match random.uniform() < reads {
+        true => RegisterCall::Read,
+        false => RegisterCall::Write(number as i64 + 1),
+    }
+}
+
+/// A compare-and-set that expects the value of a request shortly before or after it. So some succeed, and some fail but
+/// would succeed if they were applied again.
+pub(super) fn compare_and_set(number: usize, random: &mut Rng) -> RegisterCall {
+    let (value, distance) = (number as i64 + 1, [1, 1, 2, 3][random.below(4)]);
+    let expected = if random.below(2) == 0 { value - distance } else { value + distance };
+    RegisterCall::CompareAndSet(expected, value)
+}
+
+/// The replies that a call to a register might get: for a read, the values written to its key, the latest first.
+pub(super) fn register_replies<C: RegisterAccess>(
+    history: &History<C, RegisterReply>,
+    call: &C,
+) -> Vec<RegisterReply> {
+    let written = |call: &C| match call.access() {
+        (_, RegisterCall::Read) => None,
+        (key, RegisterCall::Write(value) | RegisterCall::CompareAndSet(_, value)) => {
+            Some((key, value))
+        }
+    };
+    match call.access() {
+        (key, RegisterCall::Read) => {
+            let writes = history.operations().iter().rev().filter_map(|it| written(&it.call));
+            let values = writes.filter(|it| it.0 == key).map(|it| Some(it.1));
+            values.chain([None]).map(RegisterReply::Value).collect()
+        }
+        (_, RegisterCall::Write(_)) => vec![RegisterReply::Written],
+        (_, RegisterCall::CompareAndSet(..)) => [true, false].map(RegisterReply::Swapped).into(),
+    }
+}
+
+/// The operations on one key. Each write has its value, its start time, and its end time if it was acknowledged.
+#[derive(Default)]
+pub(super) struct Key {
+    writes: Vec<(i64, f64, Option<f64>)>,
+    /// The answered reads, each with its value, its start time and its end time.
+    reads: Vec<(Option<i64>, f64, f64)>,
+}
+
+/// The value that a read returned, or `None` if the reply does not belong to a read.
+pub(super) fn one_value(reply: &RegisterReply, _: &Key) -> Option<Option<i64>> {
+    match reply {
+        RegisterReply::Value(value) => Some(*value),
+        RegisterReply::Written | RegisterReply::Swapped(_) => None,
+    }
+}
+
+/// Among the values that a read returned, the one whose write ended last.
+pub(super) fn newest_value(reply: &MultiValueReply, key: &Key) -> Option<Option<i64>> {
+    let MultiValueReply::Values(values) = reply else { return None };
+    let ended = |value: &i64| key.ended(Some(*value));
+    Some(values.iter().copied().max_by(|a, b| ended(a).total_cmp(&ended(b))))
+}
+
+pub(super) fn by_key<C: RegisterAccess, R>(
+    history: &History<C, R>,
+    told: impl Fn(&R, &Key) -> Option<Option<i64>>,
+) -> BTreeMap<u64, Key> {
+    let mut keys: BTreeMap<u64, Key> = BTreeMap::new();
+    for operation in history.operations() {
+        let (key, call) = operation.call.access();
+        let key = keys.entry(key).or_default();
+        if let RegisterCall::Write(value) = call
+            && !operation.has_failed()
+        {
+            let end = operation.reply().map(|_| operation.ended);
+            key.writes.push((value, operation.invoked, end));
+        }
+    }
+    for operation in history.operations() {
+        if let (key, RegisterCall::Read) = operation.call.access()
+            && let (Some(key), Some(reply)) = (keys.get_mut(&key), operation.reply())
+            && let Some(value) = told(reply, key)
+        {
+            key.reads.push((value, operation.invoked, operation.ended));
+        }
+    }
+    keys
+}
+
+impl Key {
+    /// The time at which the write of this value ended. The time is infinite for a write that was not acknowledged,
+    /// because such a write may take effect at any later time.
+    fn ended(&self, value: Option<i64>) -> f64 {
+        let Some(value) = value else { return f64::NEG_INFINITY };
+        let write = self.writes.iter().find(|(other, ..)| *other == value);
+        write.and_then(|(.., end)| *end).unwrap_or(f64::INFINITY)
+    }
+
+    /// Whether a value had been overwritten before the time `began`: another write started after the value's write had
+    /// ended, and ended before `began`.
+    fn is_stale(&self, value: Option<i64>, began: f64) -> bool {
+        let ended = self.ended(value);
+        self.writes
+            .iter()
+            .any(|(_, invoked, end)| *invoked > ended && end.is_some_and(|end| end < began))
+    }
+}
+
+pub(super) fn stale_reads(keys: &BTreeMap<u64, Key>) -> (usize, usize) {
+    let (mut stale, mut all) = (0, 0);
+    for key in keys.values() {
+        all += key.reads.len();
+        stale += key.reads.iter().filter(|(value, began, _)| key.is_stale(*value, *began)).count();
+    }
+    (stale, all)
+}
+
+/// Counts the lost writes and all acknowledged writes. A write is lost if every final read of its key returned a value
+/// that is older than the write.
+pub(super) fn lost_writes(keys: &BTreeMap<u64, Key>, settled: f64) -> (usize, usize) {
+    let (mut lost, mut all) = (0, 0);
+    for key in keys.values() {
+        let finals = key.reads.iter().filter(|(_, began, _)| *began >= settled);
+        let latest = finals.map(|(value, ..)| key.ended(*value)).reduce(f64::max);
+        for (_, invoked, end) in &key.writes {
+            if end.is_some() {
+                all += 1;
+                lost += usize::from(latest.is_some_and(|latest| *invoked > latest));
+            }
+        }
+    }
+    (lost, all)
+}

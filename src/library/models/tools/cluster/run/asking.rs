@@ -1,0 +1,138 @@
+//! The clients of a run: when they ask, and when they give up.
+
+use super::super::clients::Mix;
+use super::super::outcome::Asked;
+use super::Run;
+
+/// A client: the request that it waits for, and the number of final requests that it has made.
+#[derive(Clone, Default)]
+pub(super) struct Client {
+    waits: Option<usize>,
+    finals: usize,
+    pub is_done: bool,
+}
+
+impl Run<'_> {
+    /// Passes the replies and refusals of a step to the clients that wait. Returns whether one got a reply.
+    #[inline]
+    pub(super) fn answers(&mut self) -> bool {
+        let (now, mut has_answered) = (self.machine.now(), false);
+        for at in 0..self.turn.replies.len() {
+            let client = self.waiting_for(self.turn.replies[at]);
+            self.nodes.clients().returns(client, now);
+            if let Some(client) = client {
+                has_answered = true;
+                self.goes_on(client);
+            }
+        }
+        for at in 0..self.turn.refusals.len() {
+            if let Some(client) = self.waiting_for(self.turn.refusals[at]) {
+                self.nodes.clients().fails(client, now);
+                self.goes_on(client);
+            }
+        }
+        self.turn.replies.clear();
+        self.turn.refusals.clear();
+        has_answered
+    }
+
+    /// The client that waits for the answer to this request, if one does.
+    fn waiting_for(&self, request: usize) -> Option<usize> {
+        let (client, _) = *self.requests.get(request)?;
+        (self.clients[client].waits == Some(request)).then_some(client)
+    }
+
+    /// Schedules a client's next request after its operation has ended.
+    fn goes_on(&mut self, client: usize) {
+        self.clients[client].waits = None;
+        let delay = match self.settled {
+            None => self.scenario.think * self.thinking.exponential(),
+            Some(_) => 0.0,
+        };
+        self.machine.ask_after(delay, client);
+    }
+
+    pub(super) fn asks(&mut self, client: usize, reads: Option<bool>) {
+        let (scenario, now) = (self.scenario, self.machine.now());
+        let Some(state) = self.clients.get_mut(client).filter(|it| it.waits.is_none()) else {
+            return;
+        };
+        let is_final = self.settled.is_some();
+        if is_final && (state.is_done || state.finals == self.finals + self.changes.unwrap_or(0)) {
+            state.is_done = true;
+            return self.begins_changes();
+        } else if is_final {
+            self.nodes.clients().invoke_final(client, state.finals, now);
+            state.finals += 1;
+        } else if now >= scenario.until {
+            return;
+        } else {
+            self.nodes.clients().invoke(
+                client,
+                self.made,
+                Mix::of(scenario, reads),
+                &mut self.mix,
+                now,
+            );
+            self.made += 1;
+        }
+        let (node, request) = (client % scenario.roles[0], self.requests.len());
+        self.requests.push((client, Asked { node, is_final }));
+        state.waits = Some(request);
+        if self.machine.is_down(node) {
+            // The node is down, so the request fails at once and has no effect.
+            self.nodes.clients().fails(client, now);
+            return self.goes_on(client);
+        }
+        self.machine.call(node, request);
+        if scenario.patience.is_none() {
+            let timeout = scenario.final_timeout.filter(|_| is_final).unwrap_or(scenario.timeout);
+            self.machine.give_up_after(timeout, request);
+        }
+    }
+
+    pub(super) fn gives_up(&mut self, request: usize) {
+        if let Some(client) = self.waiting_for(request) {
+            self.nodes.clients().times_out(client, self.machine.now());
+            self.goes_on(client);
+        }
+    }
+
+    /// Begins the final reads, which each client sends to its own node.
+    pub(super) fn settles(&mut self) {
+        self.settled = Some(self.machine.now());
+        // A replica need not serve several clients at once, so the further clients of swarm testing read nothing.
+        if self.scenario.swarm.is_some() {
+            self.clients
+                .iter_mut()
+                .skip(self.scenario.nodes)
+                .for_each(|it| it.finals = self.finals);
+        }
+        for client in 0..self.clients.len() {
+            let delay = self.turn_of(client);
+            self.machine.ask_after(delay, client);
+        }
+    }
+
+    /// How long a client waits with its final reads. If they could abort each other, the clients take turns.
+    pub(super) fn turn_of(&mut self, client: usize) -> f64 {
+        let before = if self.nodes.clients().may_abort() { client * self.finals } else { 0 };
+        before as f64 * self.final_turn()
+    }
+
+    /// The longest time that a final request takes.
+    pub(super) fn final_turn(&self) -> f64 {
+        self.scenario.final_timeout.unwrap_or(self.scenario.timeout) + self.scenario.pace.unit
+    }
+
+    /// When all final reads are done, lets one client make a change of each kind.
+    fn begins_changes(&mut self) {
+        let scenario = self.scenario;
+        let is_due = self.changes.is_none() && self.clients.iter().all(|it| it.is_done);
+        let Some(has_conditional) = scenario.final_changes.filter(|_| is_due) else { return };
+        let changes = self.nodes.clients().final_changes(self.made, scenario.keys, has_conditional);
+        let client = scenario.seed as usize % self.clients.len().min(scenario.roles[0]);
+        (self.changes, self.clients[client].is_done) = (Some(changes), false);
+        self.machine.ask_after(0.0, client);
+    }
+}

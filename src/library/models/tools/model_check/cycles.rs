@@ -1,0 +1,167 @@
+//! The search for a fair loop in which a promise of progress is never kept.
+//!
+//! A *task* is something that must happen if it stays possible, such as the arrival of a message. A loop is *fair* if it
+//! serves each task that is possible in all of its states: weak fairness. A strongly connected component has such a loop
+//! exactly if the loop through all of its edges is one.
+
+use std::collections::{BTreeMap, VecDeque};
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Edge {
+    pub to: u32,
+    /// The step, by a number that only the graph interprets.
+    pub step: u32,
+    /// Whether chance decides that this edge is taken. A loop with such an edge counts only if no edge leads out of it.
+    pub is_random: bool,
+}
+
+/// States that are numbered from 0, and the steps between them that may repeat. A state at which a search was cut has no
+/// edges, so no loop passes through it.
+pub(crate) trait Graph {
+    fn states(&self) -> usize;
+    fn edges(&self, state: u32) -> &[Edge];
+    fn tasks(&self, state: u32) -> Vec<u32>;
+    fn serves(&self, edge: Edge, task: u32) -> bool;
+}
+
+/// The edges of all states, which are added in the order of their numbers.
+#[derive(Default)]
+pub(crate) struct Edges {
+    all: Vec<Edge>,
+    ends: Vec<usize>,
+}
+
+impl Edges {
+    pub fn push(&mut self, of_next_state: impl IntoIterator<Item = Edge>) {
+        self.all.extend(of_next_state);
+        self.ends.push(self.all.len());
+    }
+
+    pub fn of(&self, state: u32) -> &[Edge] {
+        let start = state.checked_sub(1).and_then(|it| self.ends.get(it as usize)).unwrap_or(&0);
+        self.ends.get(state as usize).map_or(&[], |end| &self.all[*start..*end])
+    }
+
+    pub fn memory(&self) -> usize {
+        size_of_val(&self.all[..]) + size_of_val(&self.ends[..])
+    }
+}
+
+const NONE: u32 = u32::MAX;
+
+/// A fair loop through states that are all `waiting`: its first state, and its edges. The first state is the lowest that
+/// any such loop has.
+pub(crate) fn fair_loop(
+    graph: &dyn Graph,
+    waiting: &dyn Fn(u32) -> bool,
+) -> Option<(u32, Vec<Edge>)> {
+    let with = |takes_chances: bool| {
+        let follows = |edge: &Edge| waiting(edge.to) && (takes_chances || !edge.is_random);
+        let (of, mut members) = components(graph, waiting, &follows);
+        members.sort_unstable_by_key(|states| states[0]);
+        members.iter().find_map(|states| {
+            let inside =
+                |edge: &Edge| follows(edge) && of[edge.to as usize] == of[states[0] as usize];
+            let is_closed = || states.iter().flat_map(|it| graph.edges(*it)).all(inside);
+            let tour =
+                (!takes_chances || is_closed()).then(|| tour(graph, states[0], &inside))??;
+            Some((states[0], tour))
+        })
+    };
+    [with(false), with(true)].into_iter().flatten().min_by_key(|(first, _)| *first)
+}
+
+/// A fair loop from a state, along edges that stay inside its component.
+fn tour(graph: &dyn Graph, first: u32, inside: &dyn Fn(&Edge) -> bool) -> Option<Vec<Edge>> {
+    let (mut tour, mut tasks) = (Vec::<Edge>::new(), graph.tasks(first));
+    let settles =
+        |edge: Edge, task: u32| graph.serves(edge, task) || !graph.tasks(edge.to).contains(&task);
+    while let Some(&task) = tasks.first() {
+        let at = tour.last().map_or(first, |edge| edge.to);
+        let path = shortest(graph, at, inside, &|edge| settles(edge, task))?;
+        tasks.retain(|task| !path.iter().any(|edge| settles(*edge, *task)));
+        tour.extend(path);
+    }
+    match tour.last().map(|edge| edge.to) {
+        Some(at) if at == first => {}
+        at => tour.extend(shortest(graph, at.unwrap_or(first), inside, &|edge| edge.to == first)?),
+    }
+    Some(tour)
+}
+
+/// The shortest path from a state that ends with a wanted edge.
+fn shortest(
+    graph: &dyn Graph,
+    from: u32,
+    inside: &dyn Fn(&Edge) -> bool,
+    is_wanted: &dyn Fn(Edge) -> bool,
+) -> Option<Vec<Edge>> {
+    let (mut parents, mut open) = (BTreeMap::<u32, (u32, Edge)>::new(), VecDeque::from([from]));
+    while let Some(mut at) = open.pop_front() {
+        pillars_core::interrupt::tick();
+        for edge in graph.edges(at).iter().copied().filter(inside) {
+            if is_wanted(edge) {
+                let mut path = vec![edge];
+                while let Some((parent, edge)) = parents.get(&at) {
+                    path.push(*edge);
+                    at = *parent;
+                }
+                path.reverse();
+                return Some(path);
+            }
+            if edge.to != from && !parents.contains_key(&edge.to) {
+                parents.insert(edge.to, (at, edge));
+                open.push_back(edge.to);
+            }
+        }
+    }
+    None
+}
+
+/// The number of each state's strongly connected component, and the sorted states of those components that have a loop
+/// (Tarjan, 1972).
+fn components(
+    graph: &dyn Graph,
+    includes: &dyn Fn(u32) -> bool,
+    follows: &dyn Fn(&Edge) -> bool,
+) -> (Vec<u32>, Vec<Vec<u32>>) {
+    let [mut order, mut low, mut of] = [(); 3].map(|()| vec![NONE; graph.states()]);
+    let (mut unplaced, mut looping, mut visited) = (vec![], vec![], 0);
+    for root in (0..graph.states() as u32).filter(|it| includes(*it)) {
+        // Each state on the path, with the number of its edges that have been tried.
+        let mut path = if order[root as usize] == NONE { vec![(root, 0)] } else { vec![] };
+        while let Some((state, tried)) = path.last_mut() {
+            let (state, at) = (*state, *state as usize);
+            if order[at] == NONE {
+                pillars_core::interrupt::tick();
+                (order[at], low[at], visited) = (visited, visited, visited + 1);
+                unplaced.push(state);
+            }
+            if let Some(edge) = graph.edges(state).get(*tried) {
+                *tried += 1;
+                let to = edge.to as usize;
+                if follows(edge) && order[to] == NONE {
+                    path.push((edge.to, 0));
+                } else if follows(edge) && of[to] == NONE {
+                    low[at] = low[at].min(order[to]);
+                }
+                continue;
+            }
+            path.pop();
+            if let Some((parent, _)) = path.last() {
+                low[*parent as usize] = low[*parent as usize].min(low[at]);
+            }
+            if low[at] == order[at] {
+                let start = unplaced.iter().rposition(|it| *it == state).unwrap_or(0);
+                let mut states = unplaced.split_off(start);
+                states.iter().for_each(|it| of[*it as usize] = state);
+                let stays = |edge: &Edge| edge.to == state && follows(edge);
+                if states.len() > 1 || graph.edges(state).iter().any(stays) {
+                    states.sort_unstable();
+                    looping.push(states);
+                }
+            }
+        }
+    }
+    (of, looping)
+}
