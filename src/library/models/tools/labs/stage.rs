@@ -118,6 +118,9 @@ impl Walks {
         let trial = calm::<O>(&layout, random);
         let trial = Run { scenario: trial.scenario.clients(self.clients).think(400.0), ..trial };
         if self.clients == CROWD && trial.seen(&system, &layout).flaw.is_some() {
+            judged.searched += &format!(
+                ". The runs with {CROWD} clients are left out, because the solution serves only {CLIENTS}"
+            );
             return;
         }
         // Few keys let a call show what has become of earlier ones, but many calls that overlap on one are hard to check.

@@ -4,6 +4,7 @@
 //! makes something happen in each of its [phases](phase), and keeps a copy of each state with a new [signature]. The states
 //! that were met least often are continued most (Ecoffet and others, 2021), so each stage has to be found only once.
 
+mod archive;
 mod phase;
 mod play;
 mod signature;
@@ -16,20 +17,19 @@ use super::value::Value;
 use super::world::World;
 use crate::cluster::Seen;
 use crate::fuzz::{FaultKind, Undecided};
+use archive::{Archive, Place};
 use phase::{Habits, Phase};
 use pillars_core::sim::{Rng, replicate};
 use play::play;
 use signature::signature;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 /// The number of independent trees of walks.
 const TREES: usize = 4;
 
-/// The phases of one walk, and the most of all walks in a row.
+/// The phases of one walk.
 const LENGTH: usize = 8;
-const DEPTH: usize = 60;
 
 /// The steps that it costs to begin a walk.
 const OVERHEAD: usize = 30;
@@ -47,7 +47,7 @@ struct Growth {
     restarts: f64,
     /// The number of states among which the rarest is continued, and how strongly their depth counts against them.
     choices: usize,
-    aversion: i32,
+    aversion: u32,
     /// The numbers of each record that are part of a signature.
     detail: usize,
     /// How often the group changes within a phase, and how often old messages arrive or a node crashes before one.
@@ -80,52 +80,6 @@ impl Design {
     pub(super) fn can_walk(&self) -> bool {
         let is_asynchronous = [FaultKind::Delay, FaultKind::Pause].map(|it| self.fuzzer.allows(it));
         is_asynchronous == [true; 2] && !self.has_replicas() && self.roles.nodes() > 1
-    }
-}
-
-/// A state, and the phases that lead to it.
-struct Place<'a> {
-    world: World<'a>,
-    phases: Vec<Phase>,
-}
-
-impl Place<'_> {
-    fn copy(&self) -> Self {
-        Self { world: self.world.fork(), phases: self.phases.clone() }
-    }
-}
-
-/// For each signature, how often it has been met or continued, and one of its states unless all were too deep.
-#[derive(Default)]
-struct Archive<'a> {
-    numbers: BTreeMap<u64, usize>,
-    places: Vec<(u32, Option<Place<'a>>)>,
-}
-
-impl<'a> Archive<'a> {
-    fn rare(&mut self, growth: Growth, random: &mut Rng) -> Option<Place<'a>> {
-        let count = self.places.len();
-        let weight = |at: usize| {
-            let (visits, place) = self.places.get(at)?;
-            let depth = 1.0 + place.as_ref()?.phases.len() as f64;
-            Some((at, f64::from(*visits) * depth.powi(growth.aversion)))
-        };
-        let choices = (0..growth.choices).filter_map(|_| weight(random.below(count.max(1))));
-        let (at, _) = choices.min_by(|a, b| a.1.total_cmp(&b.1))?;
-        self.places[at].0 += 1;
-        self.places[at].1.as_ref().map(Place::copy)
-    }
-
-    /// Counts a state. Returns the number of its signature if the state is to be kept: it is the first or lies less deep, or
-    /// by chance, because states with one signature still differ.
-    fn meets(&mut self, signature: u64, depth: usize, random: &mut Rng) -> Option<usize> {
-        let at = *self.numbers.entry(signature).or_insert(self.places.len());
-        self.places.resize_with(self.numbers.len(), || (0, None));
-        let (visits, kept) = &mut self.places[at];
-        *visits += 1;
-        let is_lucky = random.uniform() < 0.3 / f64::from(*visits).sqrt();
-        let is_better = kept.as_ref().is_none_or(|it| depth < it.phases.len() || is_lucky);
-        (is_better && depth < DEPTH).then_some(at)
     }
 }
 
@@ -169,35 +123,36 @@ impl<'a> Walks<'a> {
         let (mut walked, mut archive, mut barren) = (Walked::default(), Archive::default(), 0);
         while budget > 0 && barren < BARREN && is_needed() {
             pillars_core::interrupt::tick();
-            let rare = (random.uniform() >= growth.restarts).then(|| archive.rare(growth, random));
+            let rare = (random.uniform() >= growth.restarts)
+                .then(|| archive.rare(growth.choices, growth.aversion, random));
             let mut place =
                 rare.flatten().unwrap_or_else(|| Place { world: self.start(), phases: vec![] });
             let (start, answered) = (place.world.number, place.world.ledger.answered);
             let (known, kept) =
-                (archive.places.len(), self.walk(&mut place, &mut archive, growth, random));
+                (archive.signatures(), self.walk(&mut place, &mut archive, growth, random));
             let world = &place.world;
             budget = budget.saturating_sub(world.number - start + OVERHEAD);
-            barren = if archive.places.len() > known { 0 } else { barren + 1 };
+            barren = if archive.signatures() > known { 0 } else { barren + 1 };
             walked.count += 1;
             walked.seen |= Seen { sighted: world.dues.sighted, ..world.seen };
             let may_fail = world.ledger.answered > answered || world.breach.is_some();
             match if may_fail { self.fails(world) } else { Ok(false) } {
                 Ok(true) => return (walked, Some(place.phases)),
-                Ok(false) => kept.into_iter().for_each(|(at, it)| archive.places[at].1 = Some(it)),
+                Ok(false) => kept.into_iter().for_each(|(of, it)| archive.keep(of, it, random)),
                 Err(Undecided) => {}
             }
         }
         (walked, None)
     }
 
-    /// Continues a walk, and returns the states that are to be kept, each with the number of its signature.
+    /// Continues a walk, and returns the states that are to be kept, each with its signature.
     fn walk(
         &self,
         place: &mut Place<'a>,
         archive: &mut Archive,
         growth: Growth,
         random: &mut Rng,
-    ) -> Vec<(usize, Place<'a>)> {
+    ) -> Vec<(u64, Place<'a>)> {
         let habits = Habits::draw(self.design, self.crashes, growth.unrest, random);
         let (mut kept, mut last) = (vec![], None);
         for _ in 0..LENGTH {
@@ -212,9 +167,9 @@ impl<'a> Walks<'a> {
                 break;
             }
             let signature = signature(&place.world, growth.detail);
-            if last.replace(signature) != Some(signature) {
-                let at = archive.meets(signature, place.phases.len(), random);
-                kept.extend(at.map(|at| (at, place.copy())));
+            let is_other = last.replace(signature) != Some(signature);
+            if is_other && archive.meets(signature, place.phases.len(), random) {
+                kept.push((signature, place.copy()));
             }
         }
         kept
