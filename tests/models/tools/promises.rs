@@ -174,9 +174,10 @@ fn a_kind_of_fault_occurs_only_if_it_is_switched_on() {
             highest: BTreeMap::new(),
             due: 0.0,
         };
-        assert!(!fuzzer.check(3, witness).holds(), "{kind:?} does not occur");
+        assert!(!fuzzer.check(3, witness).mistakes.is_empty(), "{kind:?} does not occur");
         let found = fuzzer.without(kind).check(3, witness);
-        assert!(found.holds(), "{kind:?}: {:?}", found.tried);
+        assert!(found.mistakes.is_empty(), "{kind:?}: {:?}", found.tried);
+        assert!(!found.holds() && found.doubt.is_some(), "the witness refuses every call");
     }
 }
 
