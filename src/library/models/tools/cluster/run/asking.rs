@@ -47,6 +47,7 @@ impl Run<'_> {
         self.clients[client].waits = None;
         let delay = match self.settled {
             None => self.scenario.think * self.thinking.exponential(),
+            Some(_) if self.changes.is_some() => self.before_change(),
             Some(_) => 0.0,
         };
         self.machine.ask_after(delay, client);
@@ -133,6 +134,12 @@ impl Run<'_> {
         let changes = self.nodes.clients().final_changes(self.made, scenario.keys, has_conditional);
         let client = scenario.seed as usize % self.clients.len().min(scenario.roles[0]);
         (self.changes, self.clients[client].is_done) = (Some(changes), false);
-        self.machine.ask_after(0.0, client);
+        let delay = self.before_change();
+        self.machine.ask_after(delay, client);
+    }
+
+    /// How long a final change waits. A transaction may hold its locks for a while after its reply.
+    pub(super) fn before_change(&mut self) -> f64 {
+        if self.nodes.clients().may_abort() { self.final_turn() } else { 0.0 }
     }
 }

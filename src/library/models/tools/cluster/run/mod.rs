@@ -170,7 +170,8 @@ impl Run<'_> {
         let settled = scenario.until.max(troubled.map_or(0.0, |it| it.end)) + scenario.settling;
         self.machine.settle_at(settled);
         let changes = scenario.final_changes.map_or(0, |_| CHANGES);
-        let reading = (self.finals + changes + 1) as f64 * self.final_turn();
+        let reading = (self.finals + changes + 1) as f64 * self.final_turn()
+            + changes as f64 * self.before_change();
         let end = settled + scenario.patience.unwrap_or(reading) + self.turn_of(clients);
         let mut batch = 0;
         while let Some(happens) = self.machine.next(end) {
