@@ -6,7 +6,7 @@ use super::pledge::members;
 use super::shorten::shortened;
 use super::step::{Action, Ending, Step};
 use super::world::World;
-use crate::fuzz::ANSWERED;
+use crate::fuzz::{ANSWERED, AVAILABLE, RECOVERS};
 
 /// The most steps in which the nodes settle before a new request, and that show how a run without end begins.
 const SETTLING: usize = 400;
@@ -87,7 +87,7 @@ impl Starved<'_> {
         };
         let (_, (promise, _)) = world.unpaid(since, ending == Ending::Rest)?;
         // A run that needs none of its faults breaks the promise of a lower level.
-        let is_simpler = promise == ANSWERED && !self.requests.is_empty();
+        let is_simpler = promise == ANSWERED && [RECOVERS, AVAILABLE].contains(&self.promise);
         if world.breach.is_some() || promise != self.promise && !is_simpler {
             return None;
         }

@@ -238,7 +238,10 @@ impl Judge<'_> {
             AVAILABLE if !are_all_refused => it.reply().is_none() && !it.has_failed(),
             _ => it.reply().is_none(),
         };
-        let (late, _) = due().find(|(_, (it, _))| is_late(it))?;
+        // A request that fails at once may never have reached a node, so another one shows more.
+        let late = due().filter(|(_, (it, _))| is_late(it));
+        let (late, _) =
+            late.min_by_key(|(_, (it, _))| it.has_failed() && it.ended == it.invoked)?;
         Some(lack(property, outcome, Evidence::Unanswered(late)))
     }
 }
