@@ -341,7 +341,7 @@ impl<'a> World<'a> {
         self.clocks[from] = used.now.unwrap_or(self.clocks[from]);
         self.time = self.time.max(around.now);
         self.seen |= around.seen;
-        if !used.choices.is_empty() {
+        if around.chosen.iter().any(|(_, options)| *options != 1) {
             self.latest.chance = self.number;
         }
         // After random delays, a replay would not find the same time by itself.
