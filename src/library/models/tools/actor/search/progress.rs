@@ -94,7 +94,7 @@ impl Searches<'_> {
             }
             let can_grow = is_bounded
                 || self.allowance(stage + 2).requests > allowance.requests
-                || self.allowance(stage + 2).crashes > allowance.crashes && allowance.crashes == 0;
+                || self.allowance(stage + 2).crashes > allowance.crashes;
             if is_last || !can_grow || allowance.faults == MOST_FAULTS {
                 break;
             }
