@@ -26,7 +26,8 @@ impl Space<'_> {
     }
 
     /// Whether a coarse search leaves a state out. Its *outline* has the nodes' memories, and the numbers of requests, replies
-    /// and crashes.
+    /// and crashes. If the network is exact, it also has the number of messages: those that change no memory must go, before
+    /// the ones behind them arrive or a timer stops waiting.
     #[inline]
     fn is_merged(&self, tree: &mut Tree, state: &[u32], outline: &mut Vec<u32>) -> bool {
         let (sites, rest) = state.split_at(state.len() - 1 - COUNTERS);
@@ -34,6 +35,9 @@ impl Space<'_> {
         outline.clear();
         outline.extend(sites.iter().map(|site| self.sites.memory_of(*site)));
         outline.extend([history.requests, history.answered, rest[1]]);
+        if self.network.is_exact {
+            outline.push(sites.iter().map(|site| self.sites.inbox(*site).len() as u32).sum());
+        }
         history.is_consistent && !tree.is_first(outline, state)
     }
 

@@ -107,7 +107,7 @@ impl<'a> Sites<'a> {
         &self.reactions.locals[self.local(site) as usize].node
     }
 
-    fn inbox(&self, site: u32) -> &[u32] {
+    pub fn inbox(&self, site: u32) -> &[u32] {
         &self.keys.get(site)[1..]
     }
 
