@@ -5,6 +5,7 @@
 //! exactly if the loop through all of its edges is one.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Edge {
@@ -28,22 +29,31 @@ pub(crate) trait Graph {
 #[derive(Default)]
 pub(crate) struct Edges {
     all: Vec<Edge>,
-    ends: Vec<usize>,
+    ranges: Vec<Range<u32>>,
 }
 
 impl Edges {
     pub fn push(&mut self, of_next_state: impl IntoIterator<Item = Edge>) {
+        let start = self.all.len() as u32;
         self.all.extend(of_next_state);
-        self.ends.push(self.all.len());
+        self.ranges.push(start..self.all.len() as u32);
+    }
+
+    /// Gives one more edge to a state whose edges have been pushed.
+    pub fn add(&mut self, state: u32, edge: Edge) {
+        let (range, start) = (&mut self.ranges[state as usize], self.all.len() as u32);
+        self.all.extend_from_within(range.start as usize..range.end as usize);
+        self.all.push(edge);
+        *range = start..self.all.len() as u32;
     }
 
     pub fn of(&self, state: u32) -> &[Edge] {
-        let start = state.checked_sub(1).and_then(|it| self.ends.get(it as usize)).unwrap_or(&0);
-        self.ends.get(state as usize).map_or(&[], |end| &self.all[*start..*end])
+        let range = self.ranges.get(state as usize);
+        range.map_or(&[], |it| &self.all[it.start as usize..it.end as usize])
     }
 
     pub fn memory(&self) -> usize {
-        size_of_val(&self.all[..]) + size_of_val(&self.ends[..])
+        size_of_val(&self.all[..]) + size_of_val(&self.ranges[..])
     }
 }
 
@@ -69,6 +79,25 @@ pub(crate) fn fair_loop(
         })
     };
     [with(false), with(true)].into_iter().flatten().min_by_key(|(first, _)| *first)
+}
+
+/// The states of each component of `waiting` states that has a loop, and the tasks that keep its loops from being fair.
+pub(crate) fn neglected(
+    graph: &dyn Graph,
+    waiting: &dyn Fn(u32) -> bool,
+) -> Vec<(Vec<u32>, Vec<u32>)> {
+    let (of, members) = components(graph, waiting, &|edge| waiting(edge.to));
+    let with_tasks = |states: Vec<u32>| {
+        let mut tasks = graph.tasks(states[0]);
+        for state in &states {
+            let (possible, edges) = (graph.tasks(*state), graph.edges(*state).iter());
+            let inside = edges.filter(|edge| of[edge.to as usize] == of[*state as usize]);
+            let is_served = |task: u32| inside.clone().any(|edge| graph.serves(*edge, task));
+            tasks.retain(|task| possible.contains(task) && !is_served(*task));
+        }
+        (states, tasks)
+    };
+    members.into_iter().map(with_tasks).collect()
 }
 
 /// A fair loop from a state, along edges that stay inside its component.

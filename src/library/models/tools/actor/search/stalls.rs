@@ -3,6 +3,8 @@
 //! A run has a bounded number of *faults*: losses, repetitions, crashes, and timers that overtake a message. The other steps
 //! of the nodes are *calm* and unbounded, and only they can be part of a loop. Whenever the nodes rest, a client may *probe*
 //! them with one more request, after which all steps are calm.
+//!
+//! A timer cannot wait for messages that never end. One that a loop of calm steps leaves waiting therefore fires calmly.
 
 use super::super::pledge::members;
 use super::super::step::Action;
@@ -13,7 +15,7 @@ use super::space::{Limits, Look, Space};
 use super::tables::Slices;
 use super::tree::Tree;
 use crate::fuzz::Liveness;
-use crate::model_check::cycles::{Edge, Edges, Graph, fair_loop};
+use crate::model_check::cycles::{Edge, Edges, Graph, fair_loop, neglected};
 
 /// The most requests, faults, and crashes among the faults.
 #[derive(Clone, Copy, PartialEq)]
@@ -116,11 +118,47 @@ impl<'s, 'a> Stalls<'s, 'a> {
         if self.space.sites.reactions.has_fixed_draws {
             return None;
         }
-        let owed = self.due & !self.space.design.pledges.at_rest();
-        let pledged =
-            members(owed).map(|at| fair_loop(self, &|it| self.state(it).1.owed >> at & 1 == 1));
-        let called = fair_loop(self, &|it| self.state(it).1.calls != 0);
-        pledged.chain([called]).flatten().min_by_key(|(first, _)| *first)
+        let loops = self.debts().filter_map(|is_owed| fair_loop(self, &is_owed));
+        loops.min_by_key(|(first, _)| *first)
+    }
+
+    /// For each promise that a loop can break, whether it is owed in a state.
+    fn debts(&self) -> impl Iterator<Item = impl Fn(u32) -> bool> {
+        let pledges = members(self.due & !self.space.design.pledges.at_rest());
+        pledges.map(Some).chain([None]).map(move |pledge| {
+            move |state| {
+                let rest = self.state(state).1;
+                pledge.map_or(rest.calls != 0, |at| rest.owed >> at & 1 == 1)
+            }
+        })
+    }
+
+    /// Fires the timers that wait in vain, because a loop neglects nothing else. Returns whether there were any.
+    fn fire_overdue(&mut self) -> bool {
+        let loops: Vec<_> = self.debts().flat_map(|is_owed| neglected(self, &is_owed)).collect();
+        let (mut has_fired, mut moves) = (false, vec![]);
+        for (states, tasks) in loops {
+            let stimuli = &self.space.sites.reactions.stimuli;
+            if tasks.is_empty() || tasks.iter().any(|it| stimuli[*it as usize].has_message()) {
+                continue;
+            }
+            for state in states {
+                let (sites, rest) = self.state(state);
+                let sites = sites.to_vec();
+                self.space.moves(&sites, rest.history, &mut moves);
+                self.tree.last = (state, None);
+                for (node, it, _) in moves.drain(..).filter(|it| tasks.contains(&it.1.stimulus)) {
+                    if self.edges(state).iter().all(|edge| edge.step != it.reaction)
+                        && let Some(edge) =
+                            self.follow(&sites, rest, node, Move { kind: Kind::Timer, ..it })
+                    {
+                        self.edges.add(state, edge);
+                        has_fired = true;
+                    }
+                }
+            }
+        }
+        has_fired
     }
 
     /// Visits the states. Returns whether the last one is a deadlock.
@@ -129,7 +167,10 @@ impl<'s, 'a> Stalls<'s, 'a> {
         let can_come_due = design.pledges.all.len() as u32 > design.pledges.at_start().count_ones()
             || design.object.has_clients();
         let mut at = 0;
-        while at < self.tree.len() {
+        while at < self.tree.len() || self.fire_overdue() {
+            if at == self.tree.len() {
+                continue;
+            }
             self.tree.visits(at);
             let bytes = self.tree.memory() + self.edges.memory();
             let end = (at % 64 == 0).then(|| self.space.limit(bytes, limits)).flatten();
