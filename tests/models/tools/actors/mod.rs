@@ -1,8 +1,10 @@
 //! Protocols that are written once as actors, and then simulated, fuzzed, model checked and replayed.
 
+mod classics;
 mod failures;
 mod interface;
 mod protocols;
+mod random;
 mod replay;
 mod search;
 mod textbook;

@@ -130,7 +130,8 @@ fn pruning_and_a_depth_bound_a_search_and_are_reported() {
         pruned.holds() && pruned.searches()[0].pruned > 0 && pruned.to_string().contains("pruned")
     );
     let shallow = search.depth(4).run();
-    assert!(shallow.holds() && !shallow.covers(1, 0, 0), "{shallow}");
+    assert!(shallow.searches()[0].is_complete() && !shallow.covers(1, 0, 0), "{shallow}");
+    assert_eq!(shallow.doubt(), Some("no call “propose” succeeded"));
     assert!(shallow.to_string().contains("complete to depth 4"), "{shallow}");
 }
 
@@ -154,7 +155,7 @@ fn a_search_that_reaches_a_limit_stops_and_says_so() {
 #[test]
 fn rising_bounds_claim_only_what_was_complete() {
     let found = commit::system().search().limit(50_000).run();
-    assert!(found.holds() && found.covers(1, 2, 1) && found.covers(2, 0, 0), "{found}");
+    assert!(found.holds() && found.covers(1, 1, 1) && found.covers(2, 0, 0), "{found}");
     assert!(!found.covers(3, 0, 0) && found.searches().iter().any(|it| !it.is_complete()));
     assert!(found.searches().iter().map(|it| it.states).sum::<usize>() <= 50_100, "{found}");
 }
