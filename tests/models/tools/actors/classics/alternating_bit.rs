@@ -1,5 +1,6 @@
 //! The alternating bit protocol, which needs FIFO links, and Stenning's, which numbers all items.
 
+use super::spin::{Verdict, assert_agrees};
 use pillars_models::data;
 use pillars_models::tools::actor::*;
 use pillars_models::tools::fuzz::*;
@@ -69,4 +70,15 @@ cases! {
     with_a_number_for_each_item: holds(|unit| system(ITEMS + 1, Some(20.0 * unit)));
     without_a_bit: breaks(IN_ORDER, |unit| system(1, Some(20.0 * unit)).without(FaultKind::Reordering));
     never_resending: breaks(ARRIVE, |_| system(2, None).without(FaultKind::Reordering));
+}
+
+#[test]
+#[ignore = "needs spin and a C compiler"]
+fn spin_agrees() {
+    let versions = [
+        (system(2, Some(20.0)).without(FaultKind::Reordering), Verdict::Holds),
+        (system(2, Some(20.0)), Verdict::Unsafe),
+        (system(2, None).without(FaultKind::Reordering), Verdict::NoProgress),
+    ];
+    assert_agrees(include_str!("promela/alternating_bit.pml"), &versions);
 }

@@ -1,5 +1,6 @@
 //! Election on a ring: the highest number travels all the way round (Chang and Roberts, 1979).
 
+use super::spin::{Verdict, assert_agrees};
 use super::verdicts::reliable;
 use pillars_models::data;
 use pillars_models::tools::actor::*;
@@ -47,4 +48,15 @@ cases! {
     forwarding_all: breaks(ONE_LEADER, |_| reliable(system(Forwards::All)));
     forwarding_nothing: breaks(ELECTS, |_| reliable(system(Forwards::Nothing)));
     with_faults: breaks(ELECTS, |_| system(Forwards::Higher));
+}
+
+#[test]
+#[ignore = "needs spin and a C compiler"]
+fn spin_agrees() {
+    let versions = [
+        (reliable(system(Forwards::Higher)), Verdict::Holds),
+        (reliable(system(Forwards::All)), Verdict::Unsafe),
+        (reliable(system(Forwards::Nothing)), Verdict::NoProgress),
+    ];
+    assert_agrees(include_str!("promela/chang_roberts.pml"), &versions);
 }

@@ -1,5 +1,6 @@
 //! Mutual exclusion by a replicated queue of requests (Lamport, 1978). It needs FIFO links.
 
+use super::spin::{Verdict, assert_agrees};
 use super::verdicts::reliable;
 use pillars_models::data;
 use pillars_models::tools::actor::*;
@@ -61,4 +62,14 @@ fn system(unit: f64) -> System<NoClients> {
 cases! {
     on_fifo_links: holds(|unit| system(unit).without(FaultKind::Reordering));
     with_reordering: breaks(EXCLUSION, system);
+}
+
+#[test]
+#[ignore = "needs spin and a C compiler"]
+fn spin_agrees() {
+    let versions = [
+        (system(1.0).without(FaultKind::Reordering), Verdict::Holds),
+        (system(1.0), Verdict::Unsafe),
+    ];
+    assert_agrees(include_str!("promela/lamport_mutex.pml"), &versions);
 }

@@ -1,5 +1,6 @@
 //! A server that grants a lock to three clients, which want it again and again.
 
+use super::spin::{Verdict, assert_agrees};
 use super::verdicts::reliable;
 use pillars_models::data;
 use pillars_models::tools::actor::*;
@@ -60,7 +61,11 @@ fn system(unit: f64, prefers_low_numbers: bool) -> System<NoClients> {
             is_taken: false,
             waiting: vec![],
         });
-    reliable(system).without(FaultKind::Reordering).leads_to(ENTERS, move |it| !holds(it), holds)
+    let holders = |nodes: &States| nodes.of::<Client>().filter(|it| it.holds).count();
+    reliable(system)
+        .without(FaultKind::Reordering)
+        .invariant("one holder", move |it| holders(it) <= 1)
+        .leads_to(ENTERS, move |it| !holds(it), holds)
 }
 
 cases! {
@@ -80,4 +85,11 @@ fn starvation_is_shown_as_a_stem_and_a_loop() {
         let enters = |client: usize| repeated.contains(&format!("client {client} times out: Done"));
         assert_eq!([0, 1, 2].map(enters), [true, true, false], "{run}");
     }
+}
+
+#[test]
+#[ignore = "needs spin and a C compiler"]
+fn spin_agrees() {
+    let versions = [(system(1.0, false), Verdict::Holds), (system(1.0, true), Verdict::NoProgress)];
+    assert_agrees(include_str!("promela/lock_server.pml"), &versions);
 }

@@ -37,6 +37,7 @@ mod quorum;
 mod ricart_agrawala;
 mod ring;
 mod server;
+mod spin;
 mod stub;
 mod three_phase_commit;
 mod tick_election;

@@ -1,5 +1,6 @@
 //! Mutual exclusion by permission from all others (Ricart and Agrawala, 1981).
 
+use super::spin::{Verdict, assert_agrees};
 use super::verdicts::reliable;
 use pillars_models::data;
 use pillars_models::tools::actor::*;
@@ -87,4 +88,15 @@ cases! {
     correct: holds(|unit| system(unit, Tie::LowerNumberWins));
     both_defer: breaks(ENTERS, |unit| system(unit, Tie::Defers));
     both_permit: breaks(EXCLUSION, |unit| system(unit, Tie::Permits));
+}
+
+#[test]
+#[ignore = "needs spin and a C compiler"]
+fn spin_agrees() {
+    let versions = [
+        (system(1.0, Tie::LowerNumberWins), Verdict::Holds),
+        (system(1.0, Tie::Defers), Verdict::NoProgress),
+        (system(1.0, Tie::Permits), Verdict::Unsafe),
+    ];
+    assert_agrees(include_str!("promela/ricart_agrawala.pml"), &versions);
 }
