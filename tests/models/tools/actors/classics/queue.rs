@@ -1,6 +1,6 @@
 //! A queue on one server.
 
-use super::verdicts::LINEARIZABLE;
+use super::verdicts::{LINEARIZABLE, reliable, synchronous};
 use pillars_models::data;
 use pillars_models::tools::actor::*;
 use pillars_models::tools::cluster::Request;
@@ -48,6 +48,7 @@ cases! {
 }
 
 #[test]
+#[ignore = "each undecided history uses up the checker's limit"]
 fn a_history_that_is_too_hard_is_undecided_and_not_wrong() {
     let crowd = Scenario::nodes(1).clients(30).think(1.0).reads(0.3).until(200.0);
     let runs = system(false, Some(50)).simulate(&crowd, Trials::runs(2));
@@ -58,9 +59,10 @@ fn a_history_that_is_too_hard_is_undecided_and_not_wrong() {
 #[test]
 #[ignore = "each undecided history uses up the checker's limit"]
 fn a_fuzzer_that_decides_too_few_histories_is_in_doubt() {
-    let fuzzed = system(false, Some(50)).fuzz(1);
-    let runs: usize = fuzzed.tried.iter().map(|it| it.runs).sum();
-    assert!(fuzzed.mistakes.is_empty() && fuzzed.undecided > 0, "{}", fuzzed.undecided);
-    assert_eq!(fuzzed.doubt.is_some(), 10 * fuzzed.undecided > runs);
-    assert_eq!(fuzzed.holds(), fuzzed.doubt.is_none());
+    // The fuzzer has a client for each node, and they all call the server.
+    let crowded = system(false, Some(50)).role("bystander", 40, |_| Server::default());
+    let calm = synchronous(reliable(crowded)).without(FaultKind::ClockDrift);
+    let fuzzed = calm.without(FaultKind::ClockJump).without(FaultKind::Restart).fuzz(1);
+    assert!(!fuzzed.holds() && fuzzed.mistakes.is_empty() && fuzzed.undecided > 0);
+    assert!(fuzzed.doubt.as_ref().is_some_and(|it| it.contains("could not decide")));
 }

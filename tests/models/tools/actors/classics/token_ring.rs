@@ -1,6 +1,6 @@
 //! A token that circles for ever, so that timers fire while a message is in flight.
 
-use super::verdicts::reliable;
+use super::verdicts::{reliable, synchronous};
 use pillars_models::data;
 use pillars_models::tools::actor::*;
 
@@ -46,4 +46,10 @@ fn system(unit: f64, overlooks_frames: bool) -> System<NoClients> {
 cases! {
     correct: holds(|unit| system(unit, false));
     overlooking_frames: breaks(SERVED, |unit| system(unit, true));
+}
+
+#[test]
+fn a_search_in_which_timers_wait_for_ever_is_doubted() {
+    let checked = synchronous(system(1.0, true)).model_check();
+    assert!(!checked.holds() && checked.doubt().unwrap().contains("timers wait"), "{checked}");
 }

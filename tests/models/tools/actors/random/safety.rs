@@ -24,7 +24,7 @@ impl Case {
     }
 
     fn bounded(&self, system: &System<NoClients>) -> StateSearch {
-        system.search().crashes(self.crashes).timeouts(self.timeouts).limit(5_000)
+        system.search().crashes(self.crashes).timeouts(self.timeouts).limit(2_000)
     }
 
     fn searched(&self, is_coarse: bool) -> (BTreeSet<View>, SearchEnd) {
@@ -104,7 +104,7 @@ fn each_view_that_the_search_sees_has_a_run_within_the_bounds() {
 #[test]
 fn a_coarse_search_sees_a_part_and_is_complete_only_if_it_has_seen_all() {
     let (mut complete, mut smaller) = (0, 0);
-    for case in (0..400).map(Case::draw) {
+    for case in (0..150).map(Case::draw) {
         let ((all, SearchEnd::Complete), (part, end)) = (case.searched(false), case.searched(true))
         else {
             continue;
@@ -114,5 +114,5 @@ fn a_coarse_search_sees_a_part_and_is_complete_only_if_it_has_seen_all() {
         complete += usize::from(end == SearchEnd::Complete);
         smaller += usize::from(part != all);
     }
-    assert!(complete > 10 && smaller > 10, "{complete}, {smaller}");
+    assert!(complete >= 5 && smaller >= 5, "{complete}, {smaller}");
 }

@@ -57,6 +57,8 @@ pub(super) struct Space<'a> {
     tried: usize,
     /// The `sometimes` conditions that have held.
     pub sighted: u32,
+    /// Whether the network has been empty, if timers know that.
+    pub has_been_quiet: bool,
     scratch: Vec<u32>,
     pending: Vec<Span>,
     is_flooded: bool,
@@ -82,6 +84,7 @@ impl<'a> Space<'a> {
             last_crashes: vec![],
             tried: 0,
             sighted: 0,
+            has_been_quiet: false,
             scratch: vec![],
             pending: vec![],
             is_flooded: false,
@@ -107,6 +110,7 @@ impl<'a> Space<'a> {
             may_crash && (is_exact || restarts) && !world.design.spared.contains(&node)
         };
         let is_quiet = world.is_quiet();
+        self.has_been_quiet |= is_quiet;
         let local = |(at, node): (usize, &Node)| {
             let mut node = node.clone();
             if is_quiet {
@@ -170,6 +174,7 @@ impl<'a> Space<'a> {
         self.deliver(sites, sent);
         if has_rounds && sites.iter().all(|site| self.sites.is_quiet(*site)) {
             sites.iter_mut().for_each(|site| *site = self.sites.ripened(*site));
+            self.has_been_quiet = true;
         }
     }
 

@@ -34,6 +34,8 @@ const COMPARED: usize = 20_000;
 const UNREPEATABLE: &str = "a run that the search has found cannot be repeated; a handler may depend \
                             only on its node's fields and on its context";
 
+const BUSY: &str = "timers wait until no message is in flight, and one always was";
+
 /// The most ways in which the nodes together may choose when they start.
 const STARTS: usize = 10_000;
 
@@ -102,6 +104,7 @@ impl Stages {
         };
         let mut seen = Seen { sighted: space.sighted, ..space.sites.reactions.seen };
         let (assumptions, successes) = (self.assumptions(&space), space.histories.successes());
+        let waits_in_vain = space.network.timers_wait && !space.has_been_quiet;
         drop(space);
         let has_failed = |it: &Coverage| matches!(it.end, SearchEnd::Flood | SearchEnd::Time);
         // The judge of the labs has its own runs for progress.
@@ -122,6 +125,9 @@ impl Stages {
         let Gaps { never, mut doubt } = design.gaps(seen, &successes);
         if searches.iter().all(|it| it.transitions == 0) {
             doubt.get_or_insert_with(|| "no step changed the state of the system".to_owned());
+        }
+        if waits_in_vain && seen.set != 0 {
+            doubt = Some(BUSY.to_owned());
         }
         let described = progress.as_ref().map(|it| it.described(design));
         Ok(ModelCheck {
