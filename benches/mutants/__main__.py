@@ -22,7 +22,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("patterns", metavar="PATTERN", nargs="*", default=["*"], help="subjects; default: all")
     parser.add_argument("--held-out", action="store_true", help="only the mutants that are held out")
     parser.add_argument(
-        "--survivors-of", metavar="FILE", type=Path, help="run only the survivors of these results, and copy the others"
+        "--survivors-of", metavar="FILE", type=Path, help="run only what survived or hung there, and copy the others"
     )
     parser.add_argument("--sample", metavar="N", type=int, help="run at most N mutants of each subject, evenly spread")
     parser.add_argument("--list", action="store_true", help="run nothing, and list the checks and the mutants")
@@ -49,12 +49,12 @@ def selected(patterns: list[str]) -> list[Subject]:
 
 
 def only_survivors(mutants: list[Mutant], earlier_file: Path, file: Path) -> list[Mutant]:
-    """The mutants that have survived an earlier run. The results of the others are copied."""
+    """The mutants that have survived an earlier run, or have hung in it. The results of the others are copied."""
     earlier = results.read(earlier_file)
     survivors = []
     for mutant in mutants:
         result = earlier.get(mutant.id)
-        if result and result.outcome == "survived":
+        if result and result.outcome in ("survived", "hung"):
             survivors.append(mutant)
         elif result:
             results.append(file, replace(result, is_earlier=True))
