@@ -25,6 +25,6 @@ jobs:
           restore-keys: check-${{ runner.os }}-
       - name: Allow the namespaces in which submissions are graded
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - name: Install valgrind, under which generated sessions run
-        run: sudo apt-get update && sudo apt-get install --yes valgrind
+      - name: Install valgrind for generated sessions, and spin as a peer of the model checker
+        run: sudo apt-get update && sudo apt-get install --yes valgrind spin
       - run: .ci/full

@@ -144,16 +144,14 @@ fn a_model_check_shows_its_searches_and_the_run_that_was_found() {
 }
 
 #[test]
-fn the_fuzzer_shows_a_replay_for_a_wrong_answer_and_a_simulated_run_for_a_missing_one() {
-    let (plain, html) = shown(&loners(1, true, "").fuzz(1));
-    assert!(
-        plain.contains("what goes wrong") && plain.contains("  1. node 0 gets request"),
-        "{plain}"
-    );
-    assert!(html.contains("<li>") && !html.contains("<script>"));
-    let (plain, html) = shown(&loners(1, false, "").fuzz(1));
-    assert!(plain.contains("is broken in") && !plain.contains("  1. node"), "{plain}");
-    assert!(html.contains("<script>") && !html.contains("<li>"));
+fn the_fuzzer_shows_a_replay_for_a_wrong_answer_and_for_a_missing_one() {
+    for answers in [true, false] {
+        let (plain, html) = shown(&loners(1, answers, "").fuzz(1));
+        assert!(plain.contains("what goes wrong"), "{plain}");
+        assert!(plain.contains(". node 0 gets request"), "{plain}");
+        assert_eq!(plain.contains("nothing more happens"), !answers, "{plain}");
+        assert!(html.contains("<li>") && !html.contains("<script>"));
+    }
 }
 
 #[test]

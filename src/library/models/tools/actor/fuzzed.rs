@@ -4,11 +4,13 @@ use super::design::Design;
 use super::interface::Service;
 use super::pledge::EVERY_CALL;
 use super::replay::Replay;
+use super::shorten::shortened;
 use super::simulation::Simulation;
 use super::starved::Starved;
 use super::step::{Action, Step};
 use super::value::Value;
 use super::walk::{Walked, Walks};
+use super::world::World;
 use crate::cluster::{FLOODS, Schedule};
 use crate::fuzz::{Lack, Mistake, ReplicaCheck, Shown, Tested};
 use pillars_core::sim::Rng;
@@ -23,6 +25,9 @@ const REPLAYED: usize = 20_000;
 
 /// The steps of all simulated runs together, up to which short runs are repeated: with walks after them, and without.
 const SIMULATED: (u64, u64) = (500_000, 800_000);
+
+/// The number of steps that may be replayed to shorten a run that breaks a promise of safety.
+const EFFORT: usize = 20_000;
 
 /// The most steps of all walks together.
 const WALKED: usize = 120_000;
@@ -56,8 +61,11 @@ impl Fuzzed {
         let mut counterexamples = vec![];
         for (shown, mistake) in shown.iter().zip(&mut check.mistakes) {
             let steps = shown.as_ref().map(|it| showing(design, steps, it, &mistake.property));
-            let run = Replay::of(design, &steps.unwrap_or_default());
-            if let Some(broken) = run.broken().filter(|_| run.is_endless()) {
+            let steps = steps.unwrap_or_default();
+            let is_finite = shown.as_ref().is_some_and(|it| it.lack.is_none());
+            let fewer = if is_finite { fewer_steps(design, &steps) } else { None };
+            let run = Replay::of(design, fewer.as_ref().unwrap_or(&steps));
+            if let Some(broken) = run.broken().filter(|_| run.is_endless() || fewer.is_some()) {
                 mistake.what.clone_from(&broken.what);
             }
             counterexamples.push(run);
@@ -108,6 +116,19 @@ fn mistake_of(run: &Replay) -> Option<Mistake> {
     let broken = run.broken()?;
     let (property, what) = (broken.property.to_owned(), broken.what.clone());
     Some(Mistake { property, what, runs: 1, run: run.diagram().clone(), logs: vec![] })
+}
+
+/// Fewer steps that break the same promise, if the system is asynchronous. A simulated run may need a request only for the
+/// time that it takes.
+fn fewer_steps(design: &Design, steps: &[Step]) -> Option<Vec<Step>> {
+    let (promise, _) = design.can_walk().then(|| World::after(design, steps, false).breach)??;
+    let attempt = |steps: &[Step]| {
+        let world = World::after(design, steps, false);
+        let is_broken = world.breach.is_some_and(|(property, _)| property == promise);
+        (is_broken.then_some(world.steps), steps.len())
+    };
+    let fewer = shortened(attempt(steps).0?, (design.roles.nodes(), 8), EFFORT, &attempt);
+    (fewer.len() < attempt(steps).0?.len()).then_some(fewer)
 }
 
 /// The steps that show how a promise is broken.

@@ -15,7 +15,9 @@ use pillars_core::sim::Rng;
 ///     type Message = ();
 ///     fn on_message(&mut self, _from: usize, _message: (), _cx: &mut Context<Self>) {}
 /// }
-/// assert!(System::of(2, |_| Idle).fuzz(1).holds());
+/// let fuzzed = System::of(2, |_| Idle).fuzz(1);
+/// // Nothing has gone wrong, but a check in which nothing happens does not hold.
+/// assert!(fuzzed.mistakes.is_empty() && !fuzzed.holds());
 /// ```
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NoClients;

@@ -83,10 +83,16 @@ pub(crate) struct Swarm {
 }
 
 impl Swarm {
-    /// Draws the faults of a run from those kinds that `allows` accepts.
-    pub fn draw(theme: Theme, allows: &dyn Fn(FaultKind) -> bool, random: &mut Rng) -> Self {
+    /// Draws the faults of a run from those kinds that `allows` accepts. If links are not `lossy`, a partition holds
+    /// messages back.
+    pub fn draw(
+        theme: Theme,
+        allows: &dyn Fn(FaultKind) -> bool,
+        lossy: bool,
+        random: &mut Rng,
+    ) -> Self {
         use FaultKind::{Crash, Delay, Duplication, Loss, Partition, Pause};
-        let cuts = allows(Partition) && allows(Loss);
+        let cuts = allows(Partition) && lossy;
         // With probability `on`, a log-uniform number from `low` to `high`, and otherwise 0.
         let mut rate = |is_allowed: bool, on: f64, low: f64, high: f64| {
             let (is_on, rate) = (random.uniform() < on, log_uniform(low, high, random));

@@ -3,7 +3,7 @@
 use super::promises::Fuzzer;
 use super::search::panicked;
 use crate::cluster::{
-    Indexes, Outcome, Pace, Protocol, REPLACED, Scenario, Swarm, Theme, Timers, Workload,
+    FaultKind, Indexes, Outcome, Pace, Protocol, REPLACED, Scenario, Swarm, Theme, Timers, Workload,
 };
 use pillars_core::sim::{Distribution, Rng};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -42,8 +42,8 @@ impl Abilities {
         } else {
             let swarmed = |pace, seed| {
                 let random = &mut Rng::new(seed, 0, "probe");
-                let swarm =
-                    Swarm::draw(Theme::Mixed, &|kind| seed > 0 && fuzzer.allows(kind), random);
+                let allows = |kind| seed > 0 && fuzzer.allows(kind);
+                let swarm = Swarm::draw(Theme::Mixed, &allows, allows(FaultKind::Loss), random);
                 timers_in(base.clone().swarmed(fuzzer.restrained(swarm)).seed(seed), pace)
             };
             (Timers::measure(&swarmed), None)

@@ -149,7 +149,8 @@ impl Trial {
         let random = &mut Rng::new(seed, self as u64, "swarm");
         let allows = |kind: FaultKind| self.kinds().contains(&kind) && fuzzer.allows(kind);
         let theme = self.themes()[random.below(self.themes().len())];
-        let mut swarm = fuzzer.restrained(Swarm::draw(theme, &allows, random));
+        let lossy = fuzzer.allows(FaultKind::Loss);
+        let mut swarm = fuzzer.restrained(Swarm::draw(theme, &allows, lossy, random));
         swarm.needs_requests = abilities.needs_requests;
         let (until, think) = match theme {
             Theme::Outage => (2_500.0..4_000.0, [RARELY; 3]),

@@ -45,7 +45,7 @@ impl Layout {
             false => &[Mixed, Traffic],
         };
         let theme = themes[random.below(themes.len())];
-        let swarm = Swarm::draw(theme, &|kind| kinds.contains(&kind), random);
+        let swarm = Swarm::draw(theme, &|kind| kinds.contains(&kind), true, random);
         let until = if has_elections { 1_000.0..4_000.0 } else { 200.0..1_500.0 };
         let until = log_uniform(until.start, until.end, random);
         // In half of the runs, clients mostly wait until the adversary wants a call.

@@ -27,6 +27,7 @@ mod barrier;
 mod cached_counter;
 mod chang_roberts;
 mod coin_toss;
+mod countdown;
 mod flooding;
 mod gossip_counter;
 mod lamport_mutex;

@@ -120,3 +120,15 @@ fn the_run_that_blocks_shows_the_lost_message() {
         assert!(run.is_endless() && run.steps().len() < 20, "{run}");
     }
 }
+
+#[test]
+fn a_promise_of_progress_holds_only_if_its_search_reaches_the_requests_that_were_set() {
+    let system = system(Some(50.0)).answers_every_call();
+    let checks = (4..16).map(|power| system.search().requests(2).limit(1 << power).run());
+    let checks: Vec<_> = checks.map(|it| (it.holds(), it.to_string())).collect();
+    for (holds, text) in &checks {
+        assert!(!holds || text.contains("Progress is checked with up to 2 requests"), "{text}");
+    }
+    assert!(checks.iter().any(|(_, text)| text.contains("with up to 1 request")));
+    assert!(checks.iter().any(|(holds, _)| *holds));
+}

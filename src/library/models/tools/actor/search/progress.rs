@@ -25,6 +25,8 @@ pub(super) struct Progress {
     pub due: u32,
     /// The widest search that was complete, with the number of its states and of those that were pruned.
     complete: Option<(Allowance, usize, usize)>,
+    /// Whether that search has fewer requests or crashes than the reader has set.
+    falls_short: bool,
     has_probed: bool,
     /// Why no search was possible.
     obstacle: Option<String>,
@@ -64,6 +66,8 @@ impl Searches<'_> {
             let (mut end, mut pruned, mut is_bounded) = (SearchEnd::Complete, 0, false);
             for world in starts {
                 let mut stalls = Stalls::new(&mut space, world, allowance);
+                // Calm timers go beyond any bounds that the reader has set for safety.
+                stalls.reports_invariants = self.bounds.is_none();
                 let stall = stalls.search(limits);
                 let Stalls { tree, due, has_probed, .. } = stalls;
                 (progress.due, progress.has_probed) =
@@ -72,7 +76,7 @@ impl Searches<'_> {
                 match (stall, &space.sites.reactions.failure) {
                     (Some(stall), _) => progress.found = Some(shown(world, &mut space, &stall)),
                     (_, Some(Failure::Unsuitable(why))) => progress.obstacle = Some(why.clone()),
-                    (_, Some(_)) => {
+                    (_, failure) if failure.is_some() || tree.end == SearchEnd::Broken => {
                         let again = World::after(design, &world.steps, false);
                         progress.found = Some(steps(again, &mut space, &path, None, 0));
                     }
@@ -101,6 +105,11 @@ impl Searches<'_> {
             // A search with more faults may still find a deadlock near the start.
             is_last = end != SearchEnd::Complete;
         }
+        let widest = self.allowance(2 * MOST_FAULTS);
+        progress.falls_short = self.bounds.is_some()
+            && progress.complete.is_some_and(|(reached, ..)| {
+                reached.requests < widest.requests || reached.crashes < widest.crashes
+            });
         progress
     }
 
@@ -156,7 +165,7 @@ impl Progress {
                     .to_owned()
             }
         };
-        (design.states_progress() && self.complete.is_none()).then(why)
+        (design.states_progress() && (self.complete.is_none() || self.falls_short)).then(why)
     }
 
     /// What has been checked, and under which fairness.

@@ -59,6 +59,8 @@ pub(super) struct Stalls<'s, 'a> {
     /// The promises that have come due, and whether the nodes have been probed.
     pub due: u32,
     pub has_probed: bool,
+    /// Whether a broken invariant ends the search. If not, the state is pruned.
+    pub reports_invariants: bool,
 }
 
 impl<'s, 'a> Stalls<'s, 'a> {
@@ -74,7 +76,8 @@ impl<'s, 'a> Stalls<'s, 'a> {
         root.extend([world.dues.owed, lists.number(&open.collect::<Vec<_>>()).0, 0, 0]);
         let due = world.dues.raised & !space.design.pledges.at_rest();
         let (nodes, tree, edges) = (world.nodes.len(), Tree::new(&root), Edges::default());
-        Self { space, allowance, nodes, tree, edges, lists, due, has_probed: false }
+        let (has_probed, reports_invariants) = (false, false);
+        Self { space, allowance, nodes, tree, edges, lists, due, has_probed, reports_invariants }
     }
 
     /// Searches, and returns a run without progress if it finds one. The tree says how the search has ended.
@@ -188,8 +191,11 @@ impl<'s, 'a> Stalls<'s, 'a> {
             }
             let is_settled =
                 if rest.faults == PROBING { rest.calls == 0 } else { !waits && !can_come_due };
-            // A broken invariant is the business of the search for safety, which has its own bounds.
-            let is_open = self.space.look(&sites, rest.history, 0).0 == Look::Open;
+            let look = self.space.look(&sites, rest.history, 0).0;
+            if look == Look::Broken && self.reports_invariants {
+                return Err(SearchEnd::Broken);
+            }
+            let is_open = look == Look::Open;
             self.tree.pruned += usize::from(!is_open);
             if is_open && !is_settled {
                 self.space.moves(&sites, rest.history, &mut moves);
