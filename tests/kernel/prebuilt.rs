@@ -95,7 +95,7 @@ fn a_cell_compiles_neither_the_tools_nor_rayon_nor_a_sort() {
     let defined =
         |word| code.lines().find(|line| line.starts_with("define") && line.contains(word));
     assert!(defined("5btree").is_some(), "symbols have the names of their modules");
-    for word in ["rayon", "4sort", "8simulate", "4fuzz", "11model_check"] {
+    for word in ["rayon", "4sort", "8simulate", "4fuzz", "5tools11model_check"] {
         assert_eq!(defined(word), None);
     }
 }

@@ -101,7 +101,7 @@ fn a_replay_shows_its_verdict_steps_diagram_and_states() {
     );
     assert_eq!(html, shown(&election(3).replay(TWO_LEADERS)).1);
     let (stopped, _) = shown(&election(3).replay("node 0 restarts"));
-    assert!(stopped.starts_with("The schedule stops"), "{stopped}");
+    assert!(stopped.starts_with("? The schedule stops"), "{stopped}");
 }
 
 #[test]

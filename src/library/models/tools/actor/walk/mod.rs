@@ -52,11 +52,21 @@ struct Growth {
     detail: usize,
     /// How often the group changes within a phase, and how often old messages arrive or a node crashes before one.
     unrest: f64,
+    /// How often a phase ends at a reply, and how often the next one then asks a majority.
+    suspicion: f64,
 }
 
 /// A log goes wrong after many changes of the leader, and a single decision within its first few ballots.
-const DEEP: Growth = Growth { restarts: 0.05, choices: 8, aversion: 0, detail: 2, unrest: 0.1 };
-const SHALLOW: Growth = Growth { restarts: 0.2, choices: 20, aversion: 3, detail: 5, unrest: 0.6 };
+const DEEP: Growth =
+    Growth { restarts: 0.05, choices: 8, aversion: 0, detail: 2, unrest: 0.1, suspicion: 0.5 };
+const SHALLOW: Growth =
+    Growth { restarts: 0.2, choices: 20, aversion: 3, detail: 5, unrest: 0.6, ..DEEP };
+
+/// A crowd of clients makes long logs in a few phases, so states near the start are worth more.
+const CROWDED: Growth = Growth { choices: 16, aversion: 3, suspicion: 0.8, ..DEEP };
+
+/// The most clients that are no crowd.
+const FEW: usize = 8;
 
 pub(super) struct Walks<'a> {
     pub design: &'a Arc<Design>,
@@ -94,8 +104,11 @@ impl<'a> Walks<'a> {
                 tree as usize <= first.load(Relaxed)
             };
             // All labs with walks replicate a log.
-            let growth =
-                if tree % 2 == 0 || self.design.has_patient_clients { DEEP } else { SHALLOW };
+            let growth = match self.design.has_patient_clients {
+                true if self.design.roles.serving() > FEW => CROWDED,
+                false if tree % 2 == 1 => SHALLOW,
+                _ => DEEP,
+            };
             let grown =
                 self.tree(growth, &mut Rng::new(seed, tree, "walks"), steps / TREES, &is_needed);
             if grown.1.is_some() {
@@ -153,7 +166,7 @@ impl<'a> Walks<'a> {
         growth: Growth,
         random: &mut Rng,
     ) -> Vec<(u64, Place<'a>)> {
-        let habits = Habits::draw(self.design, self.crashes, growth.unrest, random);
+        let habits = Habits::draw(self.design, self.crashes, growth, random);
         let (mut kept, mut last) = (vec![], None);
         for _ in 0..LENGTH {
             let phase = habits.phase(&place.world, place.phases.last(), self.call, random);

@@ -4,6 +4,7 @@
 use super::super::design::Design;
 use super::super::value::Value;
 use super::super::world::World;
+use super::Growth;
 use crate::cluster::{log_uniform, shuffled};
 use crate::fuzz::FaultKind;
 use pillars_core::sim::Rng;
@@ -75,6 +76,7 @@ enum Kind {
 pub(super) struct Habits {
     weights: [(Kind, f64); 5],
     unrest: f64,
+    suspicion: f64,
     crashes: bool,
 }
 
@@ -87,7 +89,7 @@ fn any(nodes: &[usize], random: &mut Rng) -> Option<usize> {
 }
 
 impl Habits {
-    pub fn draw(design: &Design, crashes: bool, unrest: f64, random: &mut Rng) -> Self {
+    pub fn draw(design: &Design, crashes: bool, growth: Growth, random: &mut Rng) -> Self {
         let crashes = crashes && design.fuzzer.allows(FaultKind::Crash);
         let weights = [
             (Kind::Calls, if design.object.has_clients() { 3.0 } else { 0.0 }),
@@ -97,7 +99,7 @@ impl Habits {
             (Kind::Echo, 1.0),
         ];
         let weights = weights.map(|(kind, it)| (kind, it * log_uniform(1.0 / 3.0, 3.0, random)));
-        Self { weights, unrest, crashes }
+        Self { weights, unrest: growth.unrest, suspicion: growth.suspicion, crashes }
     }
 
     /// Draws the phase that follows `last`. `call` draws the call with a number.
@@ -113,8 +115,8 @@ impl Habits {
         // What a client has just been told must hold for every majority.
         let has_replied =
             last.is_some_and(|it| it.answered < answered && !matches!(it.cause, Cause::Serve(..)));
-        let serves =
-            design.object.has_clients() && chance(if has_replied { 0.5 } else { 0.15 }, random);
+        let serves = design.object.has_clients()
+            && chance(if has_replied { self.suspicion } else { 0.15 }, random);
         let last = last.filter(|_| !serves && chance(0.5 - self.unrest / 2.0, random));
         let group = last.map_or_else(|| group(design, serves, random), |it| it.groups[0].clone());
         let mut phase = Phase {
@@ -122,7 +124,7 @@ impl Habits {
             focus: 0,
             cause: Cause::Resume,
             waves: if !serves && chance(0.6, random) { random.below(5) } else { WAVES },
-            ends_at_reply: chance(0.5, random),
+            ends_at_reply: chance(self.suspicion, random),
             victim: None,
             flushes: chance(self.unrest.powi(2), random),
             seed: random.bits(),
