@@ -64,6 +64,11 @@ fn an_old_notebook_shows_the_same_frames() {
 }
 
 #[test]
+fn a_parameter_from_papermill_acts_as_an_edit() {
+    passes("test_parameters.py");
+}
+
+#[test]
 fn comms_carry_data_both_ways() {
     passes("test_comms.py");
 }

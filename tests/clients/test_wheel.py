@@ -13,7 +13,7 @@ import papermill  # before the module that it imports itself
 
 ROOT = pathlib.Path(__file__).parents[2]
 sys.path.insert(0, str(ROOT / "wheel"))
-from pillars_kernel.papermill import RustTranslator, written  # noqa: E402
+from pillars_kernel.papermill import written  # noqa: E402
 
 PARAMETERS = """const SEED: u64 = 1917; // of all streams
 const LOAD: f64 = 0.5;
@@ -43,25 +43,6 @@ class Values(unittest.TestCase):
         for value, kind in [(0.5, "u64"), (True, "u64"), (1, "bool"), ([1], "(f64, f64)"), ({}, "f64"), (None, "u64")]:
             with self.assertRaisesRegex(ValueError, "is not a value of type"):
                 written(value, kind)
-
-    def test_a_parameter_without_a_type_keeps_that_of_what_stood_there(self):
-        for before, value, after in [
-            ("0.5", 1, "f64 = 1.0"),
-            ("1e3", 1, "f64 = 1.0"),
-            ("-1_000", 7, "i32 = 7"),
-            ("7_u64", 8, "u64 = 8"),
-            ('"ada"', 7, '&str = "7"'),
-            ("true", False, "bool = false"),
-            ("2 * 3", 7, "i64 = 7"),
-            ("[0.5, 0.8]", [1, 2, 3], "[f64; 3] = [1.0, 2.0, 3.0]"),
-            ("vec![1, 2.5]", [1], "Vec<f64> = vec![1.0]"),
-            ("&[1, 2]", [1], "&[i32] = &[1]"),
-            ('String::from("a")', "b", 'String = "b".to_owned()'),
-            ("Some(0.5)", None, "Option<f64> = None"),
-            ("f()", [1, 0.5], "[f64; 2] = [1.0, 0.5]"),
-        ]:
-            RustTranslator.inspect({"source": f"let it = {before}; // a note"})
-            self.assertEqual(RustTranslator.codify({"it": value}), f"// Parameters\nlet it: {after};\n")
 
 
 class Wheel(unittest.TestCase):
