@@ -156,6 +156,126 @@ fn export_refuses_what_would_print_something_else() {
     }
 }
 
+/// Cells for notebooks that drop values.
+const SHARING: &str = "use std::{cell::*, io::*, rc::*, sync::{*, mpsc::*}};";
+const BANK: &str = "struct Bank { sum: Mutex<u8> }\nimpl Bank { fn open(&self) -> MutexGuard<'_, u8> { self.sum.lock().unwrap() } }\nlet bank = Bank { sum: Mutex::new(1) };";
+const LOUD: &str =
+    "struct Loud;\nimpl Drop for Loud { fn drop(&mut self) { println!(\"dropped\") } }";
+const WRITER: &str =
+    "let mut w = BufWriter::new(std::fs::File::create(\"w.txt\")?);\nwrite!(w, \"abc\")?;";
+
+/// Expects that `export` refuses each notebook with its words.
+fn refuses(dir: &Path, cases: &[(&[&str], &str)]) {
+    for (cells, words) in cases {
+        fs::write(dir.join("a.ipynb"), notebook_of(&[&[SHARING], *cells].concat())).unwrap();
+        let ran = expect(dir, &["export", "a.ipynb"], 1, words);
+        assert_eq!(String::from_utf8_lossy(&ran.stderr).lines().count(), 1, "{}", shown(&ran));
+        assert_eq!(fs::read_dir(dir).unwrap().count(), 1, "only the notebook is there");
+    }
+}
+
+#[test]
+fn export_refuses_a_guard_that_a_notebook_releases() {
+    let (mutex, guard) = ("let m = Arc::new(Mutex::new(1));", "let g = m.lock().unwrap();");
+    let words = "the guard `g`";
+    let cases: &[(&[&str], &str)] = &[
+        (
+            &[mutex, guard, "*m.lock().unwrap()"],
+            "cell 4 (id cell-3) may need what the guard `g` from cell 3 (id cell-2) holds, which a notebook then releases and a program does not; write `drop(g);` after the guard's last use",
+        ),
+        (&[mutex, guard, guard], words),
+        (&[mutex, "let other = Arc::clone(&m);", guard, "*other.lock().unwrap()"], words),
+        (&[mutex, "let get = || *m.lock().unwrap();", guard, "get()"], words),
+        (&[BANK, "let g = bank.open();", "*bank.sum.lock().unwrap()"], words),
+        (&[BANK, "let g = bank.sum.lock().unwrap();", "*bank.open()"], words),
+        (&["let c = RefCell::new(1);", "let g = c.borrow();", "*c.borrow_mut() += 1;"], words),
+        (&["let l = RwLock::new(1);", "let g = l.write().unwrap();", "*l.read().unwrap()"], words),
+        (
+            &[
+                "static M: Mutex<u8> = Mutex::new(1);\nfn get() -> u8 { *M.lock().unwrap() }",
+                "let g = Some(M.lock().unwrap());",
+                "get()",
+            ],
+            words,
+        ),
+        (
+            &[
+                ":dep parking_lot = \"0.12\"\nlet m = parking_lot::Mutex::new(1);",
+                "let g = m.lock();",
+                "*m.lock()",
+            ],
+            words,
+        ),
+    ];
+    refuses(&scratch("export-guards"), cases);
+}
+
+#[test]
+fn export_refuses_a_rebound_value_whose_drop_shows() {
+    let channel = "let (tx, rx) = channel::<u8>();";
+    let listener = "let l = std::net::TcpListener::bind(\"127.0.0.1:0\")?;";
+    let file = "let f = std::fs::File::create(\"f\")?;\nf.lock()?;";
+    let boxed = "let w: Box<dyn Write> = Box::new(w);";
+    let cases: &[(&[&str], &str)] = &[
+        (
+            &[WRITER, "let w = 0;"],
+            "cell 3 (id cell-2) binds `w` again, which drops the `BufWriter` from cell 2 (id cell-1) in a notebook but not in a program; write `drop(w);` before that, or choose another name",
+        ),
+        (&[&format!("{WRITER}\nlet w = 0;")], "the `BufWriter`"),
+        (&[WRITER, boxed, "let w = 0;"], "cell 4 (id cell-3) binds `w` again"),
+        (&[WRITER, "if false { drop(w) }", "let w = 0;"], "the `BufWriter`"),
+        (&[listener, ":clear"], "removes `l`, which closes the `TcpListener`"),
+        (&["let a = Rc::new(1); let b = a.clone();", "let b = 0;", "Rc::strong_count(&a)"], "`Rc`"),
+        (&["let a = Arc::new(1); let b = a.clone();", "let b = 0;", "Arc::into_inner(a)"], "`Arc`"),
+        (&[channel, "let tx = 0;", "rx.recv()"], "the `Sender`"),
+        (&[channel, "let rx = 0;", "tx.send(1)"], "the `Receiver`"),
+        (&[channel, "let tx = tx.clone();"], "the `Sender`"),
+        (&[channel, "let send = move || tx.send(1);", "let send = 0;"], "the `Sender`"),
+        (&[channel, "let mut v = vec![];", "v.push(tx);", "let v = 0;"], "the `Sender`"),
+        (&[channel, "struct N { tx: Sender<u8> }\nlet n = N { tx };", "let n = 0;"], "`Sender`"),
+        (&[listener, listener], "the `TcpListener`"),
+        (&[file, file], "the `File`"),
+        (&["let c = RefCell::new(1);", "let r = c.borrow_mut();", "let r = 0;"], "the `RefMut`"),
+        (&[BANK, "let g = bank.open();", "let g = *g;"], "the `MutexGuard`"),
+        (&[LOUD, "let all = vec![Loud];", "let all = all.len();"], "your `Drop`"),
+        (&["claim(\"x\", true);", "let all = vec![channel::<Table>()];", "let all = 0;"], "`all`"),
+    ];
+    refuses(&scratch("export-rebound"), cases);
+}
+
+#[test]
+fn export_keeps_shadowing_and_guards_that_change_nothing() {
+    let dir = scratch("export-shadowing");
+    let cells = [
+        SHARING,
+        "let n = 1; let s = String::from(\"a\"); let v = vec![n]; let f = move || n;",
+        "let n = n + f(); let s = s.len(); let v = v.clone(); let f = || 2;\n(n, s, &v)",
+        "let a = Arc::new(Mutex::new(1)); let b = Mutex::new(2);\nlet n = *a.lock().unwrap();",
+        "let n = *a.lock().unwrap() + 1;\nlet g = a.lock().unwrap();",
+        "a.try_lock().is_err()",
+        "drop(g);\nlet g = a.lock().unwrap();",
+        "*b.lock().unwrap()",
+        "let c = Rc::new(RefCell::new(1)); let d = c.clone();\nlet first = c.borrow();",
+        "let d = *c.borrow();\nd",
+        WRITER,
+        "let r = &w;\nlet r = 0;\ndrop(w);\nlet w = std::fs::read_to_string(\"w.txt\")?;\n&w",
+        "let (tx, rx) = channel();\nstd::thread::spawn(move || tx.send(7));\nlet got: Vec<u8> = rx.into_iter().collect();",
+        "let (tx, rx) = (got.len(), 0);\nlet got = tx;\ngot",
+        "enum Role { Sender, Receiver }\nstruct Child;\nlet role = (Role::Sender, Child);",
+        LOUD,
+        "let role = Loud;\nlet role = vec![role];\ndrop(role);\nlet role = 0;",
+    ];
+    fs::write(dir.join("a.ipynb"), notebook_of(&cells)).unwrap();
+    expect(&dir, &["run", "--in-place", "a.ipynb"], 0, "");
+    expect(&dir, &["export", "a.ipynb"], 0, "wrote a");
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["run", "--quiet", "--offline", "--target-dir", "target"]);
+    let ran = cargo.current_dir(dir.join("a")).output().unwrap();
+    let expected = "(2, 1, [1])\ntrue\n2\n1\n\"abc\"\n1\ndropped\n";
+    assert_eq!(printed(&dir.join("a.ipynb")), expected);
+    assert_eq!(String::from_utf8_lossy(&ran.stdout), expected, "{}", shown(&ran));
+}
+
 #[test]
 fn jupytexts_files_run_also_beyond_an_error() {
     let dir = scratch("jupytext");

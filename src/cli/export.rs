@@ -1,7 +1,9 @@
 //! `pillars export`: writes a notebook as a cargo project that prints the same.
 
 mod cells;
+mod drops;
 mod manifest;
+mod moves;
 mod program;
 mod scopes;
 #[cfg(test)]
@@ -12,6 +14,7 @@ mod scopes;
     reason = "it is compiled here only to be checked"
 )]
 mod support;
+mod types;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -63,6 +66,9 @@ impl Export {
         let cells = cells::read(&document).with_context(cannot)?;
         let epochs = scopes::epochs(&cells).with_context(cannot)?;
         let mut manifest = Manifest::new(&dir, &cells).with_context(cannot)?;
+        let types = || toolchain.as_ref().map(|it| types::of(&cells, &epochs, &manifest, it));
+        drops::refuse_early(&cells, &epochs, || types().unwrap_or_default())
+            .with_context(cannot)?;
         cells.iter().flat_map(|cell| &cell.notes).for_each(|note| told!("{name}: {note}"));
 
         let failed =

@@ -8,7 +8,7 @@ use pillars_engine::with_loaded;
 use pillars_parse::code::{self, Flow};
 use pillars_parse::directives::{take_commands, with_negations};
 use pillars_parse::places::with_line_and_file;
-use pillars_parse::{Item, Joined, Kind, Unloadable, nesting};
+use pillars_parse::{Item, Joined, Kind, Statement, Unloadable, nesting};
 use serde_json::Value;
 
 use crate::document::{Document, cell_name, has_tag};
@@ -31,6 +31,8 @@ pub struct Cell {
     /// Its statements, with one that prints the last expression.
     pub code: String,
     pub flow: Flow,
+    /// Its statements and its last expression, one by one.
+    pub statements: Vec<Statement>,
     /// The variables that it binds, and those among them whose earlier values it does not use.
     pub bound: BTreeSet<String>,
     pub fresh: BTreeSet<String>,
@@ -59,7 +61,7 @@ pub fn read(document: &Document) -> Result<Vec<Cell>> {
                 cell.read(&source, &cells).map_err(|why| anyhow!("{name} {why}"))?;
                 if failure.is_some() {
                     // Its definitions stay, as in the kernel.
-                    (cell.code, cell.flow) = Default::default();
+                    (cell.code, cell.flow, cell.statements) = Default::default();
                     cell.notes.push(format!(
                         "the statements of {name} are left out, because they are meant to fail"
                     ));
@@ -148,6 +150,7 @@ impl Cell {
             let names = statement.binds.iter().map(|binding| &binding.name);
             self.fresh.extend(names.filter(|name| !used.contains(name)).cloned());
         }
+        self.statements = parts.each;
         self.attributes = parts.attributes;
         self.rename_main(earlier);
         Ok(())

@@ -9,7 +9,7 @@ use pillars_parse::{Kind, code, tokens};
 
 use super::cells::Cell;
 use super::manifest::Manifest;
-use super::scopes::{Epoch, State};
+use super::scopes::{Definition, Epoch, State};
 
 /// The version of the library for cells that a program needs.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -18,6 +18,9 @@ pub enum Library {
     Plain,
     WithPolars,
 }
+
+/// Gives the statements of a cell.
+type CodeOf<'a, 'f> = &'f dyn Fn(&'a Cell) -> &'a str;
 
 /// A program.
 pub struct Program {
@@ -30,8 +33,19 @@ pub struct Program {
 impl Program {
     /// The program for these cells. `home` is the way from the project's folder to the notebook's.
     pub fn new(cells: &[Cell], epochs: &[Epoch], manifest: &Manifest, home: &Path) -> Self {
+        Self::with_code(cells, epochs, manifest, home, &|cell| &cell.code)
+    }
+
+    /// The same program with other statements for each cell.
+    pub fn with_code<'a>(
+        cells: &'a [Cell],
+        epochs: &[Epoch<'a>],
+        manifest: &Manifest,
+        home: &Path,
+        code_of: CodeOf<'a, '_>,
+    ) -> Self {
         let last = epochs.last().map(|epoch| epoch.state.clone()).unwrap_or_default();
-        let (items, function) = (definitions(&last), main(cells, epochs, manifest, home));
+        let (items, function) = (definitions(&last), main(cells, epochs, manifest, home, code_of));
         let all = format!("{items}\n{function}");
         let (library, imports, implied) = imports(&all, &last, epochs, manifest);
         let items = code::with_outer_names(&items, &|it| !code::names(it).is_disjoint(&implied));
@@ -105,7 +119,13 @@ fn definitions(all: &State) -> String {
 }
 
 /// The function `main`.
-fn main(cells: &[Cell], epochs: &[Epoch], manifest: &Manifest, home: &Path) -> String {
+fn main<'a>(
+    cells: &[Cell],
+    epochs: &[Epoch<'a>],
+    manifest: &Manifest,
+    home: &Path,
+    code_of: CodeOf<'a, '_>,
+) -> String {
     let (mut body, mut blocks) = (String::new(), 0);
     for epoch in epochs {
         if !epoch.own.is_empty() || !epoch.hidden.is_empty() {
@@ -128,8 +148,8 @@ fn main(cells: &[Cell], epochs: &[Epoch], manifest: &Manifest, home: &Path) -> S
                 "// The definitions as the next cells see them. Later cells replace some.\n{own}"
             );
         }
-        for cell in epoch.cells.iter().filter(|cell| !cell.code.is_empty()) {
-            body += &format!("\n// Cell {}\n{}", cell.number, cell.code);
+        for cell in epoch.cells.iter().filter(|cell| !code_of(cell).is_empty()) {
+            body += &format!("\n// Cell {}\n{}", cell.number, code_of(cell));
         }
     }
     let texts = || {
@@ -151,11 +171,12 @@ fn main(cells: &[Cell], epochs: &[Epoch], manifest: &Manifest, home: &Path) -> S
     let runtime = manifest.runtime().map(|runtime| format!("{runtime}.unwrap()"));
     let (returns, end) =
         if tries { ("-> Result<(), support::Failure> ", "Ok(())\n") } else { ("", "") };
-    let returns = match epochs
-        .iter()
-        .flat_map(|it| &it.state)
-        .any(|it| it.names().any(|name| name == "Result"))
-    {
+    // A glob import, such as that of `std::io`, may bring another `Result` too.
+    let hides_result = |it: &Definition| {
+        it.names().any(|name| name == "Result")
+            || it.item.kind == Kind::Import && it.item.piece.text.contains('*')
+    };
+    let returns = match epochs.iter().flat_map(|it| &it.state).any(|it| hides_result(it)) {
         true => returns.replace("Result", "std::result::Result"),
         false => returns.to_owned(),
     };

@@ -22,9 +22,9 @@ pub struct Definition {
     pub header: Option<String>,
     /// For an `impl`, what identifies it, and the names of its members.
     key: String,
-    members: Names,
+    pub members: Names,
     /// The names in its text.
-    words: Names,
+    pub words: Names,
     /// The name of its cell.
     cell: String,
 }
@@ -82,7 +82,7 @@ impl Definition {
     }
 
     /// The names of the type and the trait of an `impl`.
-    fn owners(&self) -> &[String] {
+    pub fn owners(&self) -> &[String] {
         match &self.item.kind {
             Kind::Implementation([owners, _]) => owners,
             _ => &[],
@@ -139,7 +139,7 @@ impl Definition {
         is_type && self.item.kind != Kind::Import || !self.key.is_empty() || self.has_static()
     }
 
-    fn has_static(&self) -> bool {
+    pub fn has_static(&self) -> bool {
         self.words.contains("static")
     }
 
@@ -266,18 +266,6 @@ pub fn epochs(cells: &[Cell]) -> Result<Vec<Epoch<'_>>> {
                 .collect();
             if let Some((name, old)) = used.iter().find_map(|name| bound_to.get_key_value(name)) {
                 bail!(cannot_share(&cell.name, name, old));
-            }
-            let has_drop = |name: &&String| {
-                let reach = variables.get(*name).map(|words| reached(&epoch.state, words.clone()));
-                reach.is_some_and(|all| {
-                    all.iter().any(|it| it.header.is_none() && it.members.contains("drop"))
-                })
-            };
-            if let Some(name) = cell.fresh.iter().find(has_drop) {
-                bail!(
-                    "{} binds `{name}` again, which in a notebook runs the old value's `drop` and in a program does not; choose another name",
-                    cell.name
-                );
             }
             inherited.extend(
                 used.iter().filter_map(|name| {
