@@ -20,6 +20,11 @@ fn a_session_ends_what_it_should_and_takes_nothing_old_for_new() {
 }
 
 #[test]
+fn interrupts_crashes_and_shutdowns_lose_no_file() {
+    passes("test_endings.py");
+}
+
+#[test]
 fn an_optimised_build_replaces_a_quick_one_and_changes_no_result() {
     passes("test_builds.py");
 }
@@ -109,6 +114,12 @@ fn chapters_pass_nbval_nbmake_and_papermill() {
 #[ignore = "runs all chapters"]
 fn each_chapter_runs_in_nbconvert() {
     converts("nbconvert-all", &["--execute"], &chapters());
+}
+
+#[test]
+#[ignore = "runs all chapters twice"]
+fn a_second_run_of_a_chapter_in_one_kernel_shows_the_same() {
+    passes("test_second_run.py");
 }
 
 #[test]

@@ -174,6 +174,7 @@ class Browser(unittest.TestCase):
 
     def test_without_its_write_back_abd_has_a_counterexample(self):
         chapter = nbformat.read(CHAPTER.with_name("06-cap.ipynb"), 4)
+        chapter.cells += [nbformat.v4.new_code_cell(code) for code in ("let kept = register(2);", "kept.search().requests(2).run().holds()")]
         nbformat.write(chapter, self.folder / "files/06-cap.ipynb")
         (self.folder / "files/data").symlink_to(CHAPTER.with_name("data"))
         self.open("06-cap.ipynb")
@@ -182,6 +183,7 @@ class Browser(unittest.TestCase):
         names = [cell.id for cell in chapter.cells if cell.cell_type == "code"]
         protocol, check = (self.cells.nth(names.index(name)) for name in ("abd", "overlap-runs"))
         expect(check.locator(".jp-OutputArea")).to_contain_text("✓")
+        expect(self.page.locator(".jp-OutputArea", has_text="stale: ")).to_have_count(0)
 
         protocol.scroll_into_view_if_needed()
         protocol.locator(".cm-line", has_text="(*) write-back").click()
@@ -191,9 +193,15 @@ class Browser(unittest.TestCase):
         self.page.keyboard.press("Control+Enter")
         expect(check.locator(".jp-OutputArea")).to_contain_text("✗")
         expect(check.locator("figure").first).to_be_attached()
+        self.cells.last.locator(".cm-content").click()
+        self.page.keyboard.press("Control+Enter")
+        stale = f"stale: `kept` was made with an outdated `impl Actor for Register`; run cell {len(names) - 1} again, and then this one"
+        expect(self.cells.last.locator(".jp-OutputArea")).to_contain_text(stale)
         self.save("06-cap.ipynb")
         saved = nbformat.read(self.folder / "files/06-cap.ipynb", 4)
-        self.assertEqual(next(cell.outputs for cell in saved.cells if cell.id == "abd"), [])
+        # The notice that the edit has made `kept` stale has been erased.
+        left = next(cell.outputs for cell in saved.cells if cell.id == "abd")
+        self.assertEqual([output.data["text/plain"] for output in left], [""])
 
     def test_running_a_cell_reveals_the_result_of_a_prediction(self):
         shutil.copy(CHAPTER.with_name("00-pillars.ipynb"), self.folder / "files")

@@ -10,7 +10,8 @@ use pillars_engine::Rust;
 use pillars_jupyter::{Cell, CellNumber, Interpreter};
 use shown::{Shown, plain};
 
-const SESSIONS: [&str; 2] = [include_str!("sessions.txt"), include_str!("variables.txt")];
+const SESSIONS: [&str; 3] =
+    [include_str!("sessions.txt"), include_str!("variables.txt"), include_str!("edits.txt")];
 
 /// Engines that share the work.
 const ENGINES: usize = 2;
@@ -33,8 +34,14 @@ fn run(engine: &mut Rust, cells: &str, number: &mut CellNumber) -> (String, Stri
     let (mut last, mut text) = (String::new(), String::new());
     let mut said = String::new();
     for code in [":clear"].into_iter().chain(cells.split("\n---\n")) {
+        if let Some(id) = code.strip_prefix("// delete ") {
+            engine.deleted(&id.into());
+            continue;
+        }
         *number = number.next_stored();
-        let shown = Shown::default();
+        let placed = code.strip_prefix("// in ").and_then(|rest| rest.split_once('\n'));
+        let code = placed.map_or(code, |(_, code)| code);
+        let shown = Shown { id: placed.map(|(id, _)| id.into()), ..Shown::default() };
         let ended = engine.execute(&Cell { code: code.to_owned(), number: *number }, &shown);
         let printed = shown.printed.into_inner().unwrap();
         let errors = shown.errors.into_inner().unwrap();

@@ -49,7 +49,7 @@ class RustTranslator(Translator):
         for name, value in parameters.items():
             try:
                 if name in defined:
-                    changes += edits(source, *defined[name], value)
+                    changes += [with_default(source, defined[name][0], *edit) for edit in edits(source, *defined[name], value)]
                 else:
                     added += "const {}: {} = {};\n".format(name, *written(value, kind_of(value)))
             except ValueError as error:
@@ -97,6 +97,15 @@ def edits(source, definition, kind, known, value):
         return [(definition.value, written(value, own)[1])]
     text = like(before, own, known, value) if re.search(r"\b_\b", kind) else written(value, kind)[1]
     return [(definition.kind, written(value, kind)[0]), (definition.value, text)]
+
+
+def with_default(source, definition, place, text):
+    """An edit whose new value may use the old one, as `-p load 'load * 2.0'` does."""
+    named = re.compile(rf"(?<![\w.:]){definition.name}\b(?![(!:])")
+    if place == definition.value and named.search(masked(text)) and not named.search(masked(source[place])):
+        kind = f": {source[definition.kind]}" if definition.kind else ""
+        return place, f"{{ let {definition.name}{kind} = {source[place]}; {text} }}"
+    return place, text
 
 
 def like(before, kind, known, value):

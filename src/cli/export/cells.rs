@@ -162,7 +162,7 @@ impl Cell {
         match (name, rest.split_once('=')) {
             (":dep", _) => self.crates.push(rest.trim().to_owned()),
             (":clear" | ":restart", _) => self.clears = true,
-            (":once" | ":opt", _) => {}
+            (":once" | ":repeat" | ":opt", _) => {}
             (":fmt" | ":types", _) => {
                 bail!("has `{name}`, which changes how results are shown; remove that line")
             }

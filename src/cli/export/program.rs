@@ -156,7 +156,7 @@ fn main<'a>(
         cells.iter().flat_map(|cell| cell.items.iter().map(|it| &it.piece.text).chain([&cell.code]))
     };
     if texts().any(|text| code::names(text).contains("Drop")) {
-        body += "\n// A notebook's variables are not dropped at its end.\nstd::process::exit(0);\n";
+        body += "\n// A notebook does not show what its variables print when they are dropped at its end.\nsupport::discard_output();\n";
     }
     body += &"}\n".repeat(blocks);
     let tries = cells.iter().any(|cell| cell.flow.tries || cell.flow.returns);

@@ -28,6 +28,19 @@ impl Debug for Failure {
     }
 }
 
+/// Discards all that the program prints from now on.
+pub(crate) fn discard_output() {
+    let _ = std::io::Write::flush(&mut std::io::stdout());
+    #[cfg(unix)]
+    if let Ok(null) = std::fs::File::create("/dev/null") {
+        unsafe extern "C" {
+            fn dup2(from: i32, to: i32) -> i32;
+        }
+        // SAFETY: both descriptors are open, and standard output stays open.
+        unsafe { dup2(std::os::fd::AsRawFd::as_raw_fd(&null), 1) };
+    }
+}
+
 /// Runs a future to completion on this thread.
 pub(crate) fn block_on<F: std::future::Future>(future: F) -> F::Output {
     struct Unpark(std::thread::Thread);

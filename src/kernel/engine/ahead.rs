@@ -6,7 +6,7 @@ use crate::prepare::prepare;
 use crate::read::read;
 use crate::session::SessionState;
 use crate::statements::Program;
-use pillars_jupyter::{Cell, CellNumber};
+use pillars_jupyter::{Cell, CellNumber, Upcoming};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -18,7 +18,7 @@ impl Ahead {
     /// Starts to compile the cells in `waiting`, assuming that `program`, the running cell `number`, succeeds.
     pub fn work(
         &self,
-        waiting: Vec<String>,
+        waiting: Vec<Upcoming>,
         mut number: CellNumber,
         program: &Program,
         session: &SessionState,
@@ -34,7 +34,9 @@ impl Ahead {
         let thread = std::thread::Builder::new().stack_size(64 << 20);
         let begun = thread.spawn(move || {
             let _done = Done(busy);
-            for code in waiting {
+            for Upcoming { code, id } in waiting {
+                session.end_cell(true);
+                session.notebook.running = id;
                 number = number.next_stored();
                 let (mut parts, cell) = read(&Cell { code, number }, &session);
                 let Ok(_) = session.settings.attributes.apply(&mut parts) else { return };

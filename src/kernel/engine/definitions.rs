@@ -5,7 +5,8 @@
 //! - If that fails, a function keeps the definitions that it used before, and anything else is set aside until it compiles
 //!   again (`fit`).
 //! - A variable gets the newest version of its type that has the memory layout with which its value was made (`versions`).
-//! - Statics keep their values and types their identity (`identity`); if they cannot, the cell says so (`resets`).
+//! - Statics keep their values and types their identity (`identity`); if they cannot, the cell says so (`resets`). But
+//!   the statics of a cell that runs again start afresh.
 //! - An import that is used without being named, such as a trait, counts for definitions that are made after it (`scopes`).
 
 mod crates;
@@ -23,6 +24,7 @@ mod scopes;
 #[cfg(test)]
 mod tests;
 mod text;
+pub mod units;
 mod versions;
 
 use crate::compiler::{Failure, Needed};
@@ -65,6 +67,8 @@ pub struct Definitions {
     placed: BTreeMap<(CellNumber, Option<String>), Key>,
     /// The statics and types that existed when resets were last reported.
     instances: resets::Instances,
+    /// The paths of all statics so far that can change, each with whether a macro hides it.
+    stateful: BTreeMap<String, bool>,
     /// Macros of added crates that have expanded to statements, so that the compiler need not be asked again.
     statement_macros: BTreeSet<String>,
     /// Crates that the user has added with `:dep`.

@@ -1,8 +1,10 @@
 //! The interpreter: compiles and runs each cell, and restores the session if the process that runs cells dies.
 
+mod closing;
 pub mod commands;
 mod evcxr_settings;
 mod faults;
+mod lifetimes;
 mod load;
 mod locations;
 mod notices;
@@ -29,13 +31,14 @@ use crate::parse::{Split, has_word};
 use crate::prepare::{Prepared, prepare};
 use crate::process::Child;
 use crate::read::read;
-use crate::session::{Log, SessionState};
+use crate::session::{Log, Replay, SessionState};
 use crate::statements::Program;
 use crate::types::Types;
 pub use load::{LeftOut, left_out, with_loaded};
 use notices::Notices;
 use pillars_jupyter::{
-    Assistant, Cell, CellError, CellIo, CellNumber, CommMessage, Interpreter, Interrupter, Language,
+    Assistant, Cell, CellError, CellId, CellIo, CellNumber, CommMessage, Interpreter, Interrupter,
+    Language,
 };
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -87,6 +90,14 @@ struct Started {
     pid: Arc<AtomicU32>,
 }
 
+impl Started {
+    /// Lets another process run the cells and get the interrupts. Returns the previous one.
+    fn use_child(&mut self, child: Child) -> Child {
+        self.pid.store(child.pid(), Ordering::Relaxed);
+        std::mem::replace(&mut self.child, child)
+    }
+}
+
 impl Rust {
     /// Creates an interpreter. This is cheap, because the process for cells starts only in `warm_up`.
     pub fn new() -> Self {
@@ -129,8 +140,13 @@ impl Rust {
         }
         let not_ready = |reason: String| CellError::new("NotReady", reason);
         let library = ensure_library::library(self.toolchain.clone(), io)?;
-        let child = Child::start(&library.runner(), memory::limit(), self.toolchain.as_ref())
-            .map_err(not_ready)?;
+        let child = Child::start(
+            &library.runner(),
+            memory::limit(),
+            self.toolchain.as_ref(),
+            &Default::default(),
+        )
+        .map_err(not_ready)?;
         let compiler = Arc::new(Compiler::new(library).map_err(not_ready)?);
         let pid = Arc::new(AtomicU32::new(child.pid()));
         let shared = pid.clone();
@@ -144,7 +160,12 @@ impl Rust {
     /// Runs a parsed cell: executes its commands, compiles its code, runs the program and records the result.
     fn run_cell(&mut self, parts: &Split, cell: &Cell, io: &dyn CellIo) -> Result<(), CellError> {
         self.run_commands(&parts.commands, io)?;
-        let is_once = parts.commands.iter().any(|command| command == ":once");
+        let has = |name: &str| parts.commands.iter().any(|command| command == name);
+        let replay = match (has(":once"), has(":repeat")) {
+            (true, _) => Replay::Never,
+            (false, true) => Replay::WithEffects,
+            (false, false) => Replay::WithoutEffects,
+        };
         self.add_named(parts, io)?;
         self.start(Some(io))?;
         let folder = self.session.settings.folder.clone();
@@ -157,7 +178,10 @@ impl Rust {
             outdated.split_inclusive('\n').for_each(|sentence| io.stdout(sentence));
         }
         let parts = &self.with_attributes(expanded.as_ref().unwrap_or(parts), cell, io)?;
-        self.run_code(parts, cell, is_once, io)
+        self.session.notebook.running = io.cell_id();
+        let ended = self.run_code(parts, cell, replay, io);
+        self.session.notebook.running = None;
+        ended
     }
 
     /// Compiles and runs the definitions and statements of a cell.
@@ -165,28 +189,34 @@ impl Rust {
         &mut self,
         parts: &Split,
         cell: &Cell,
-        is_once: bool,
+        replay: Replay,
         io: &dyn CellIo,
     ) -> Result<(), CellError> {
         loop {
             let begin = Instant::now();
             let runs = Compiler::runs();
             let mut prepared = self.compile(parts, cell, io)?;
-            prepared.notes.extend(self.tests.add(parts, cell.number));
+            let replaced = prepared.session.notebook.take_replaced();
+            prepared.notes.extend(self.tests.add(parts, cell.number, &replaced));
             let (compiled, runs) = (begin.elapsed(), Compiler::runs() - runs);
             let is_preliminary = prepared.plan.is_preliminary;
-            let program = self.accept(prepared, cell, io);
-            let resets = self.session.definitions.resets(parts, &self.session.variables);
+            let program = self.accept(prepared, parts, cell, io);
+            let mut fresh = self.session.variables.clone();
+            fresh.retain(|name, _| !self.session.notebook.is_stale(name));
+            let resets = self.session.definitions.resets(parts, &fresh);
             resets.iter().for_each(|sentence| io.stderr(sentence));
             let begin = Instant::now();
             // A destructor that fails keeps neither the cell from running nor other values from being dropped.
             let before = self.release(io);
-            let ended =
-                program.filter(|_| before.as_ref().err().is_none_or(|it| it.ename != "Crashed"));
-            let ended = ended.map_or(Ok(()), |program| {
+            let is_alive = before.as_ref().err().is_none_or(|it| it.ename != "Crashed");
+            let mut is_complete = is_alive && program.is_none();
+            let ended = program.filter(|_| is_alive).map_or(Ok(()), |program| {
                 let ran = self.run(&program, cell, io)?;
-                self.record(program, ran, cell, is_once)
+                is_complete = ran.is_complete();
+                self.record(program, ran, cell, replay)
             });
+            let notices = self.session.end_cell(is_complete);
+            self.notices.show(cell.number, &notices, io);
             let ended = ended.and(before).and(self.release(io));
             if self.timing {
                 io.stdout(&timing_report(compiled, runs, begin.elapsed()));
@@ -257,8 +287,14 @@ impl Rust {
     }
 
     /// Adds a compiled cell's definitions to the session. Returns the program to run, if there is one.
-    fn accept(&mut self, prepared: Prepared, cell: &Cell, io: &dyn CellIo) -> Option<Program> {
-        let Prepared { session, mut notes, plan } = prepared;
+    fn accept(
+        &mut self,
+        prepared: Prepared,
+        parts: &Split,
+        cell: &Cell,
+        io: &dyn CellIo,
+    ) -> Option<Program> {
+        let Prepared { session, mut notes, stale, plan } = prepared;
         self.texts.insert(cell.number, cell.code.as_str().into());
         self.session = session;
         match plan.waiting {
@@ -266,7 +302,10 @@ impl Rust {
             Some((message, true)) => io.stderr(&message),
             other => notes.extend(other.map(|(message, _)| message)),
         }
+        notes.extend(self.late_writers(parts));
         self.notices.show(cell.number, &notes, io);
+        // Unlike a notice, this line stays with the outputs that it is about.
+        stale.inspect(|line| io.stderr(line));
         if !cfg!(target_os = "linux") && has_word(&cell.code, "stdin") {
             io.stderr(NO_STDIN);
         }
@@ -326,13 +365,20 @@ impl Interpreter for Rust {
         let ended = self.run_cell(parts, cell, io).and_then(|()| self.run_tests(parts, io));
         if let Err(error) = &ended {
             self.ended_early(parts, cell, error);
+            io.cell_id().inspect(|id| self.session.notebook.failed(id, cell.number));
         }
         let interrupted = self.stopper.cell_ends();
         self.types.update(&self.session, self.started.as_ref().map(|started| &started.compiler));
-        match interrupted {
-            true => ended.map_err(as_interrupted),
-            false => ended,
-        }
+        let ended = ended.map_err(|error| if interrupted { as_interrupted(error) } else { error });
+        ended.map_err(|error| self.blame_variables(parts, error))
+    }
+
+    fn deleted(&mut self, id: &CellId) {
+        self.session.notebook.delete(id);
+    }
+
+    fn close(&mut self) {
+        self.drop_variables();
     }
 
     fn comm(&mut self, message: &CommMessage, io: &dyn CellIo) -> Result<bool, CellError> {

@@ -1,5 +1,5 @@
 //! Interrupts a cell. While the cell compiles, an interrupt kills the compiler. While the cell runs, a signal makes its
-//! loops unwind; if the cell has not stopped after a second, the child process is killed.
+//! loops and waits unwind; if the cell has not stopped after a second, the child process is killed.
 
 use parking_lot::{Condvar, Mutex, MutexGuard};
 use pillars_jupyter::{CellError, Interrupter};
@@ -14,6 +14,9 @@ const PATIENCE: Duration = Duration::from_secs(1);
 /// Interrupts are ignored for this long after a replay begins. A user often interrupts a stuck cell several times, and does
 /// not mean to stop the replay that restores the variables.
 const AGAIN: Duration = Duration::from_secs(1);
+
+/// How the error of a cell begins that an interrupt could not unwind.
+pub const KILLED: &str = "the cell did not stop within a second, so its process was killed";
 
 /// The interrupt state, shared by the interpreter and the thread that interrupts it.
 #[derive(Default)]
@@ -114,8 +117,8 @@ impl Stopper {
         }
     }
 
-    /// Records that a new process is starting for a replay. Earlier interrupts do not apply to the replay.
-    pub fn restoring(&self) {
+    /// Records that a new process is starting, for a replay or for tests. Earlier interrupts do not apply to it.
+    pub fn starting(&self) {
         let mut state = self.lock();
         state.phase = Phase::Starting;
         state.pending = false;
@@ -176,8 +179,7 @@ pub fn as_interrupted(error: CellError) -> CellError {
     match error.ename {
         "Crashed" => {
             let told = error.evalue.split_once("); ").map_or("", |(_, told)| told);
-            let reason =
-                format!("the cell did not stop within a second, so its process was killed; {told}");
+            let reason = format!("{KILLED}; {told}");
             CellError::new("Interrupted", reason)
         }
         // If a library was being built, the next cell continues the build.
@@ -212,6 +214,12 @@ impl Interrupter for Handle {
                 self.0.signal(&state);
             }
         }
+    }
+
+    fn wind_down(&self) -> bool {
+        self.0.lock().is_over = true;
+        self.interrupt();
+        self.0.lock().child.is_some()
     }
 
     fn shut_down(&self) {

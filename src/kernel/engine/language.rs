@@ -1,8 +1,9 @@
-//! The language description and a formatting helper, which this engine shares with the evcxr reference engine.
+//! The language description and formatting helpers, which this engine shares with the evcxr reference engine.
 
 use crate::library::Toolchain;
 use pillars_jupyter::{Language, Object};
 use serde_json::json;
+use std::collections::BTreeSet;
 
 /// The content of `kernel_info_reply`.
 pub fn language(toolchain: Option<&Toolchain>) -> Language {
@@ -31,4 +32,12 @@ pub fn language(toolchain: Option<&Toolchain>) -> Language {
 /// Formats names for a message: each in backticks, separated by commas.
 pub fn quoted<'a>(names: impl IntoIterator<Item = &'a String>) -> String {
     names.into_iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
+}
+
+/// The notice about definitions or variables that are gone.
+pub fn gone(names: &BTreeSet<String>) -> Option<String> {
+    let (verb, them) = if names.len() == 1 { ("is", "it") } else { ("are", "them") };
+    (!names.is_empty()).then(|| {
+        format!("{} {verb} gone, because no cell defines {them} any more\n", quoted(names))
+    })
 }

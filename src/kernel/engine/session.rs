@@ -2,15 +2,17 @@
 //! cells that restores the variables after a crash.
 
 mod groups;
+pub mod notebook;
 pub mod recipes;
 
 use crate::compiler::{Needed, Source};
 use crate::definitions::{Definitions, Scope};
 use crate::history::{Group, History};
-use crate::parse::Split;
+use crate::parse::{Split, has_word};
 use crate::polars;
 use crate::step::Step as Statement;
 use crate::variable::{Nature, Variable, Variables};
+use notebook::Notebook;
 use pillars_jupyter::CellNumber;
 use recipes::Recipe;
 use std::collections::{BTreeMap, BTreeSet};
@@ -43,6 +45,8 @@ pub struct SessionState {
     pub level: u8,
     /// What earlier cells have set for later ones.
     pub settings: crate::parse::Settings,
+    /// The cells that have ids.
+    pub notebook: Notebook,
 }
 
 /// How a variable ended.
@@ -70,6 +74,13 @@ impl Ended {
             Self::Because(help) => help.clone(),
         }
     }
+}
+
+/// Whether a text names a standard type with interior mutability.
+pub fn has_interior_mutability(text: &str) -> bool {
+    const INSIDE: [&str; 7] =
+        ["Cell<", "Mutex<", "RwLock<", "Atomic", "OnceLock<", "LazyLock<", "mpsc::"];
+    INSIDE.iter().any(|word| text.contains(word))
 }
 
 /// What a program needs from the session.
@@ -156,11 +167,23 @@ impl SessionState {
 
     /// Whether a value of this type may have interior mutability.
     pub fn is_shared_mutably(&self, type_name: &str) -> bool {
-        const INSIDE: [&str; 7] =
-            ["Cell<", "Mutex<", "RwLock<", "Atomic", "OnceLock<", "LazyLock<", "mpsc::"];
-        let has_inside = |text: &str| INSIDE.iter().any(|word| text.contains(word));
         let is_of_reader = !Definitions::crates_of(type_name).is_empty();
-        has_inside(type_name) || is_of_reader && has_inside(&self.definitions.source())
+        has_interior_mutability(type_name)
+            || is_of_reader && has_interior_mutability(&self.definitions.source())
+    }
+
+    /// The variables that are, or contain, a type with one of these names.
+    pub fn holding(&self, types: &[&str]) -> BTreeSet<String> {
+        let holds = |it: &Variable| {
+            types.iter().any(|name| has_word(&it.type_name, name))
+                || self.definitions.is_made_of(&it.type_name, types)
+        };
+        self.variables.iter().filter(|(_, it)| holds(it)).map(|(name, _)| name.clone()).collect()
+    }
+
+    /// The variables that hold a lock, or a borrow of a `RefCell`.
+    pub fn guards(&self) -> BTreeSet<String> {
+        self.holding(&["MutexGuard", "RwLockReadGuard", "RwLockWriteGuard", "Ref", "RefMut"])
     }
 
     /// The names in a cell that only polars has.
@@ -210,8 +233,10 @@ pub struct Step {
     pub released: Vec<String>,
     /// The variables that the cell defined.
     pub put: BTreeSet<String>,
-    /// Whether the cell must not be replayed: it has `:once`, or it was interrupted and so might end differently or never.
-    pub once: bool,
+    /// Whether the cell is replayed.
+    pub replay: Replay,
+    /// Whether the cell reads a clock, so that a replay gives other values.
+    pub reads_clock: bool,
     /// Whether the cell ran for a long time.
     pub is_long: bool,
     /// The number of the original run. A replay reuses it, so that outputs keep their display IDs.
@@ -222,6 +247,19 @@ pub struct Step {
     pub answers: Vec<String>,
     /// The variables that widget callbacks may have changed since the previous step. [`Log::add`] sets this field.
     pub changed_by_widgets: BTreeSet<String>,
+}
+
+/// What a replay does with a cell. An *effect* is to write a file or to start a program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Replay {
+    /// It runs the cell, and gives up on it just before an effect.
+    WithoutEffects,
+    /// It runs the cell, which has `:repeat`.
+    WithEffects,
+    /// It skips the cell, which has `:once`, or was interrupted and so might end differently or never.
+    Never,
+    /// It skips the cell, which has had an effect.
+    HadEffects,
 }
 
 /// The steps of a session, in order.
@@ -318,7 +356,8 @@ mod tests {
             tied: BTreeSet::new(),
             is_complete: true,
             released: vec![],
-            once: false,
+            replay: Replay::WithoutEffects,
+            reads_clock: false,
             is_long,
             run: 0,
             origin: String::new(),

@@ -60,6 +60,14 @@ impl Variable {
         self.mutable && may_borrow(&self.type_name) && self.holes.is_empty()
     }
 
+    /// Whether it is a buffered writer that a cell can flush.
+    pub fn is_writer(&self) -> bool {
+        self.mutable
+            && ["std::io::BufWriter<", "std::io::LineWriter<"]
+                .iter()
+                .any(|it| self.type_name.starts_with(it))
+    }
+
     /// `let x` or `let mut x`.
     pub fn declaration(&self) -> String {
         format!("let {}{}", if self.mutable { "mut " } else { "" }, self.id.name)

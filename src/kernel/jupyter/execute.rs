@@ -2,7 +2,10 @@
 //! answer other requests meanwhile.
 
 use crate::cell_number::CellNumber;
-use crate::interpreter::{Cell, CellError, CellIo, CommMessage, CommStep, Interpreter, Media};
+use crate::edits::{Deleted, cell_id};
+use crate::interpreter::{
+    Cell, CellError, CellId, CellIo, CommMessage, CommStep, Interpreter, Media, Upcoming,
+};
 use crate::iopub;
 use crate::kernel::{Kernel, Replies};
 use crate::session;
@@ -15,6 +18,7 @@ use serde_json::{Value, json};
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::sync::mpsc::Receiver;
 use std::time::Duration;
 use tokio::sync::mpsc::UnboundedSender;
@@ -43,6 +47,7 @@ pub struct Executor {
     pub runtime: tokio::runtime::Handle,
     /// The number of the latest cell.
     pub number: CellNumber,
+    pub deleted: Deleted,
 }
 
 /// The waiting requests, in order.
@@ -86,10 +91,15 @@ impl Executor {
                 _ => self.comm(&request),
             }
         }
+        self.interpreter.close();
     }
 
     fn next(&self) -> Option<Message> {
-        self.requests.lock().next()
+        self.requests.lock().next().filter(|_| !self.kernel.is_ending.load(Ordering::Relaxed))
+    }
+
+    fn note_deletions(&mut self, request: &Message) {
+        self.deleted.news(request).iter().for_each(|id| self.interpreter.deleted(id));
     }
 
     /// Answers an execute_request. If its cell failed, returns the requests that
@@ -100,6 +110,7 @@ impl Executor {
         let started = session::now();
         let code = request.text("code").to_owned();
         let begin = kernel.begin(request);
+        self.note_deletions(request);
         if !silent && request.flag("store_history", true) {
             self.number = self.number.next_stored();
             kernel.history.lock().add(self.number.count(), &code);
@@ -243,7 +254,8 @@ impl Executor {
         }
     }
 
-    fn abort(&self, request: &Message) {
+    fn abort(&mut self, request: &Message) {
+        self.note_deletions(request);
         self.kernel.iopub.status("busy", &request.header);
         // The reply has no execution count, because clients would write it beside the cell, which has not run.
         let content = json!({ "status": "aborted", "payload": [], "user_expressions": {} });
@@ -385,10 +397,16 @@ impl CellIo for RequestIo<'_> {
         self.kernel.comms().desert_widgets();
     }
 
-    fn upcoming(&self) -> Vec<String> {
+    fn cell_id(&self) -> Option<CellId> {
+        cell_id(self.request)
+    }
+
+    fn upcoming(&self) -> Vec<Upcoming> {
         let mut requests = self.requests.lock();
         let cells = requests.all().iter().filter(|request| request.kind() == EXECUTE);
-        cells.map(|request| request.text("code").to_owned()).collect()
+        cells
+            .map(|request| Upcoming { code: request.text("code").to_owned(), id: cell_id(request) })
+            .collect()
     }
 
     /// A client that can answer questions has a user who watches.

@@ -28,6 +28,12 @@ pub trait Interpreter: Send + 'static {
     fn comm(&mut self, _message: &CommMessage, _io: &dyn CellIo) -> Result<bool, CellError> {
         Ok(false)
     }
+
+    /// Reports that the user has deleted a cell from the notebook.
+    fn deleted(&mut self, _id: &CellId) {}
+
+    /// Ends the session in good order. The kernel waits only a few seconds for this.
+    fn close(&mut self) {}
 }
 
 /// Answers questions about code without running it.
@@ -56,6 +62,11 @@ pub trait Interrupter: Send + Sync {
     /// Stops the running cell; does nothing when none runs.
     fn interrupt(&self);
 
+    /// Stops the running cell for good. Returns whether the kernel should wait for [`Interpreter::close`].
+    fn wind_down(&self) -> bool {
+        false
+    }
+
     /// Ends all processes of the interpreter: the kernel is about to exit.
     fn shut_down(&self);
 }
@@ -82,8 +93,12 @@ pub trait CellIo: Sync {
     fn comm(&self, _message: CommMessage) {}
     /// Reports that the state of all cells has been lost, including their widgets.
     fn lost(&self) {}
-    /// The sources of the queued cells, in order, so that the interpreter can prepare them. They may never run.
-    fn upcoming(&self) -> Vec<String> {
+    /// The cell of the notebook that the code comes from, if the client tells.
+    fn cell_id(&self) -> Option<CellId> {
+        None
+    }
+    /// The queued cells, in order, so that the interpreter can prepare them. They may never run.
+    fn upcoming(&self) -> Vec<Upcoming> {
         vec![]
     }
     /// Whether a user watches the cell while it runs. Output that depends on timing, such as progress
@@ -131,6 +146,18 @@ pub struct Cell {
     pub code: String,
     /// Identifies this run of the code.
     pub number: CellNumber,
+}
+
+/// Identifies a cell of a notebook through all its edits.
+pub type CellId = Arc<str>;
+
+/// A cell that waits for its turn.
+#[derive(Clone, Debug)]
+pub struct Upcoming {
+    /// The user's code.
+    pub code: String,
+    /// As for [`CellIo::cell_id`].
+    pub id: Option<CellId>,
 }
 
 /// The language, for `kernel_info_reply`.

@@ -13,6 +13,7 @@ use jupyter_protocol::{ConnectionInfo, HelpLink, IsCompleteReplyStatus};
 use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 use tokio::sync::Notify;
 use tokio::sync::mpsc::UnboundedSender;
@@ -32,6 +33,8 @@ pub struct Kernel {
     pub running: Mutex<Option<Object>>,
     /// Notified when the kernel must shut down.
     pub ended: Notify,
+    /// Set once it shuts down, so that no further cell begins.
+    pub is_ending: AtomicBool,
 }
 
 /// A socket's outgoing side.

@@ -27,6 +27,7 @@ mod client;
 mod client_identities;
 mod comms;
 pub mod echo;
+mod edits;
 mod error;
 mod execute;
 mod frames;
@@ -48,8 +49,8 @@ pub use cell_number::CellNumber;
 pub use client::{Client, ClientError, Incoming};
 pub use error::{StartError, WireError};
 pub use interpreter::{
-    Assistant, Cell, CellError, CellIo, CommMessage, CommStep, Completeness, Completion,
-    Completions, Detail, Interpreter, Interrupter, Language, Media,
+    Assistant, Cell, CellError, CellId, CellIo, CommMessage, CommStep, Completeness, Completion,
+    Completions, Detail, Interpreter, Interrupter, Language, Media, Upcoming,
 };
 pub use logging::log_to;
 pub use session::PROTOCOL;
@@ -64,6 +65,7 @@ use session::Session;
 use sockets::{Frames, Requests, Sockets};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::Sender;
 use std::time::Duration;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
@@ -71,6 +73,9 @@ use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 /// How long the kernel waits at shutdown so that its last messages are sent. The socket library cannot report when they
 /// have been sent. Clients wait longer than this for the kernel to exit.
 const LINGER: Duration = Duration::from_millis(150);
+
+/// How long the interpreter may take to stop the running cell and to close. Jupyter's clients kill a kernel after 5 s.
+const CLOSING: Duration = Duration::from_millis(3500);
 
 /// How often the kernel checks whether its parent process is still running.
 const LOOK: Duration = Duration::from_secs(1);
@@ -125,6 +130,7 @@ async fn run(
         comms: Mutex::default(),
         running: Mutex::default(),
         ended: tokio::sync::Notify::new(),
+        is_ending: AtomicBool::new(false),
     });
     kernel.iopub.status("starting", &Object::new());
 
@@ -138,7 +144,9 @@ async fn run(
         barriers,
         runtime: tokio::runtime::Handle::current(),
         number: CellNumber::default(),
+        deleted: edits::Deleted::default(),
     };
+    let (closes, closed) = tokio::sync::oneshot::channel::<()>();
     let runtime = tokio::runtime::Handle::current();
     std::thread::Builder::new()
         .name("interpreter".to_owned())
@@ -147,9 +155,10 @@ async fn run(
         .spawn(move || {
             let _inside = runtime.enter();
             executor.run();
+            drop(closes);
         })
         .map_err(StartError::Runtime)?;
-    tokio::spawn(serve_shell(kernel.clone(), shell, queue, shell_barriers));
+    let shell = tokio::spawn(serve_shell(kernel.clone(), shell, queue, shell_barriers));
     tokio::spawn(serve_control(kernel.clone(), control));
     tokio::spawn(serve_stdin(kernel.clone(), stdin));
     tokio::spawn(interrupt_on_signal(kernel.clone()));
@@ -158,6 +167,13 @@ async fn run(
         () = kernel.ended.notified() => {}
         () = terminated() => {}
         () = orphaned() => {}
+    }
+    kernel.is_ending.store(true, Ordering::Relaxed);
+    if kernel.interrupter.wind_down() {
+        kernel.questions.interrupt();
+        // Without the shell loop the queue ends, and with it the interpreter's thread.
+        shell.abort();
+        let _ = tokio::time::timeout(CLOSING, closed).await;
     }
     kernel.interrupter.shut_down();
     tokio::time::sleep(LINGER).await;

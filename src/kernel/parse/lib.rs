@@ -9,6 +9,7 @@ pub mod code;
 pub mod directives;
 pub mod failures;
 pub mod files;
+mod flow;
 pub mod frames;
 mod free;
 mod imports;
@@ -37,6 +38,7 @@ pub mod tokens;
 
 pub use attributes::Attributes;
 pub use bindings::Binding;
+pub use flow::Flow;
 pub use items::{Item, Kind, Space};
 pub use mentions::Mentions;
 pub use modules::{Joined, Unloadable};

@@ -1,6 +1,7 @@
 //! One statement at the top level of a cell, and what its syntax tells about variables.
 
 use super::bindings::{Binding, bound};
+use super::flow::Flow;
 use super::source::{Piece, words};
 use ra_ap_syntax::ast::{self, AstNode, HasAttrs};
 use ra_ap_syntax::{NodeOrToken, SyntaxKind, SyntaxNode, SyntaxToken};
@@ -23,6 +24,8 @@ pub struct Statement {
     pub is_pure: bool,
     /// Whether it defines a `static`, which would exist twice if the statement were compiled twice.
     pub has_static: bool,
+    /// What it reads and changes.
+    pub flow: Flow,
 }
 
 /// The forms of statements that the engine tells apart.
@@ -143,7 +146,8 @@ impl Statement {
         };
         let effects = [SyntaxKind::UNSAFE_KW, SyntaxKind::AWAIT_KW, SyntaxKind::QUESTION];
         let is_pure = calls.iter().all(is_known) && !effects.into_iter().any(has);
-        Self { piece, binds, uses, assigns, form, is_pure, has_static: has(SyntaxKind::STATIC_KW) }
+        let (has_static, flow) = (has(SyntaxKind::STATIC_KW), Flow::of(node));
+        Self { piece, binds, uses, assigns, form, is_pure, has_static, flow }
     }
 }
 

@@ -92,6 +92,7 @@ impl Child {
         program: &Path,
         memory: Option<u64>,
         toolchain: Option<&Toolchain>,
+        surroundings: &Surroundings,
     ) -> Result<Self, String> {
         let cannot = |error: &dyn std::fmt::Display| {
             format!(
@@ -108,6 +109,7 @@ impl Child {
         command.env("EVCXR_IS_RUNTIME", "1");
         pillars_unix::give_stack(&mut command, STACK);
         command.envs(toolchain.into_iter().flat_map(Toolchain::environment));
+        surroundings.apply_to(&mut command);
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         // The process gets its own process group, so that its subprocesses can be killed with it. On Linux it also dies
         // with the thread that starts it, which is the interpreter's thread.
@@ -315,7 +317,7 @@ mod tests {
         for (program, words) in
             [(&*program, "a library is missing"), (Path::new("/nowhere"), "No such file")]
         {
-            let Err(told) = Child::start(program, None, None) else {
+            let Err(told) = Child::start(program, None, None, &Surroundings::default()) else {
                 panic!("{program:?} was started")
             };
             assert!(told.contains(words) && told.contains("pillars doctor"), "{told}");

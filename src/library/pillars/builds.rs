@@ -1,4 +1,5 @@
-//! Loads compiled cells, and redirects the calls of a quick build to its optimised build once the engine has made that.
+//! Loads compiled cells and redirects their calls: those that wait or have effects to stand-ins, and those of a quick build
+//! to its optimised build once the engine has made that.
 
 use pillars_ipc::Replacement;
 use pillars_models::tools::interrupt;
@@ -17,7 +18,7 @@ static BUILDS: Mutex<Builds> = Mutex::new(Builds {
 
 pub(crate) struct Builds {
     images: BTreeMap<PathBuf, Image>,
-    /// The address of each optimised function, by that of the function that it replaces.
+    /// The address of each stand-in and of each optimised function, by that of the function that it replaces.
     moved: BTreeMap<usize, usize>,
     /// The files of the replacements that the latest cell may get, and of those that are in effect.
     awaited: Vec<PathBuf>,
@@ -27,6 +28,25 @@ pub(crate) struct Builds {
 /// The builds of this process. A thread that forks must hold them, so that no library is half loaded in the child.
 pub(crate) fn lock() -> MutexGuard<'static, Builds> {
     BUILDS.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Puts the stand-ins into effect. The thread that runs cells calls this before the first cell.
+#[cfg(target_os = "linux")]
+pub(crate) fn use_stand_ins() {
+    let mut builds = lock();
+    let redirect = |within: usize, pairs: &[(usize, usize)]| {
+        // SAFETY: no library is ever unloaded, this thread holds the lock, and each stand-in does the work of its function.
+        unsafe {
+            let path = pillars_unix::library_of(within).and_then(|(path, _)| path.to_str().ok());
+            let image = path.and_then(|path| Image::of(Path::new(path)));
+            image.inspect(|image| image.redirect(&pairs.iter().copied().collect()));
+        }
+    };
+    let effects: Vec<_> = crate::effects::stand_ins().into_iter().collect();
+    let waits = crate::waits::standard::stand_ins().unwrap_or_default();
+    redirect(std::thread::sleep as *const () as usize, &effects);
+    redirect(update as *const () as usize, &waits.everywhere);
+    builds.moved.extend([effects, waits.everywhere, waits.in_cells].concat());
 }
 
 /// Switches to the optimised builds that have arrived. Returns whether none is awaited any more.

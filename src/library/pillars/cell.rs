@@ -21,6 +21,7 @@ use std::cell::RefCell;
 use std::fmt::Display;
 use std::panic::{self, AssertUnwindSafe, Location};
 use std::sync::Once;
+use std::task::{Context, Poll};
 
 pub use pillars_models::tools::interrupt::tick;
 
@@ -61,6 +62,7 @@ fn whole_erased(cell: &mut dyn FnMut()) {
     #[cfg(target_os = "linux")]
     crate::stdin::begin_cell();
     store::begin_cell();
+    crate::effects::happened();
     FAULT.take();
     display::send(&Message::Begun);
     let ended = panic::catch_unwind(AssertUnwindSafe(cell));
@@ -75,6 +77,7 @@ fn whole_erased(cell: &mut dyn FnMut()) {
         put: store::put(),
         is_complete: store::pillars_is_complete(),
         met_interrupt: interrupt::was_met(),
+        had_effects: crate::effects::happened(),
         ..Outcome::default()
     });
 }
@@ -113,7 +116,13 @@ pub(crate) fn refuse_comm() {
 
 /// Runs a future to completion on this thread, for `.await` at the top level of a cell.
 pub fn block_on<F: Future>(future: F) -> F::Output {
-    pollster::block_on(future)
+    let (mut future, mut output) = (std::pin::pin!(future), None);
+    block_on_erased(&mut |context| future.as_mut().poll(context).map(|it| output = Some(it)));
+    output.unwrap_or_else(|| unreachable!("the future is ready"))
+}
+
+fn block_on_erased(poll: &mut dyn FnMut(&mut Context) -> Poll<()>) {
+    pollster::block_on(interruptible(std::future::poll_fn(poll)));
 }
 
 /// Returns a value that exists once per type and lasts for the whole session. It is created on first use. Cells keep

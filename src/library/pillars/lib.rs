@@ -37,6 +37,7 @@ pub mod chart;
 mod comm;
 mod content;
 pub mod display;
+mod effects;
 pub mod experiment;
 mod fault;
 pub mod harness;
@@ -59,6 +60,7 @@ pub mod style;
 mod surroundings;
 pub mod table;
 mod text;
+mod waits;
 pub mod warm;
 
 pub use chart::plotters;

@@ -3,7 +3,9 @@
 //! between.
 
 use crate::experiment::parts;
-use crate::{allocator, builds, calls, cell, comm, display, requests, surroundings};
+use crate::{
+    allocator, builds, calls, cell, comm, display, effects, requests, surroundings, waits,
+};
 use pillars_ipc::{Job, Message, Request};
 use serde_json::Value;
 use std::ffi::{CStr, c_void};
@@ -26,9 +28,14 @@ pub fn main() {
     // Block the progress signal on this thread, because it would interrupt a cell that waits on a socket.
     pillars_unix::listen_for(pillars_unix::Signal::Sign, false);
     cell::prepare();
+    #[cfg(target_os = "linux")]
+    builds::use_stand_ins();
     // SAFETY: this is the only call, and no other thread exists yet. The next line starts the first one.
     unsafe { calls::watch_crashes() };
-    display::flush_while_cells_run(|| _ = builds::update());
+    display::flush_while_cells_run(|| {
+        waits::wake_if_interrupted();
+        builds::update();
+    });
     display::send(&Message::Ready);
     while let Some(line) = requests::next_line() {
         let request = serde_json::from_str(&line).ok();
@@ -38,6 +45,7 @@ pub fn main() {
             .ok_or_else(|| "the kernel has sent an unreadable request".to_owned())
             .and_then(run);
         display::runs(false);
+        effects::forbid(false);
         if let Err(reason) = ran {
             cell::refuse(&reason);
         }
@@ -46,7 +54,8 @@ pub fn main() {
 
 fn run(Request { run, job }: Request) -> Result<(), String> {
     let (needs, library, replacements, origin, again) = match job {
-        Job::Cell { needs, library, replacements, origin, again } => {
+        Job::Cell { needs, library, replacements, origin, again, forbids_effects } => {
+            effects::forbid(forbids_effects);
             (needs, library, replacements, origin, again)
         }
         Job::Release(keys) => {

@@ -75,6 +75,8 @@ pub struct Outcome {
     pub refused: bool,
     /// Whether an interrupt stopped any of the cell's code, on any thread.
     pub met_interrupt: bool,
+    /// Whether the cell wrote a file or started a program.
+    pub had_effects: bool,
     /// The new folder and environment, if the cell has changed them.
     pub surroundings: Option<Surroundings>,
 }
@@ -174,7 +176,7 @@ impl Message {
             Self::Ended(outcome) => json!({
                 "kind": "outcome", "fault": outcome.fault.as_ref().map(Fault::to_json), "put": outcome.put,
                 "kept": outcome.kept, "complete": outcome.is_complete, "refused": outcome.refused,
-                "interrupted": outcome.met_interrupt,
+                "interrupted": outcome.met_interrupt, "effects": outcome.had_effects,
                 "surroundings": outcome.surroundings.as_ref().map(Surroundings::to_json),
             }),
         }
@@ -218,6 +220,7 @@ impl Message {
                 is_complete: told["complete"] == true,
                 refused: told["refused"] == true,
                 met_interrupt: told["interrupted"] == true,
+                had_effects: told["effects"] == true,
                 surroundings: Surroundings::from_json(&told["surroundings"]),
             }),
             _ => return None,
@@ -279,6 +282,7 @@ mod tests {
                 is_complete: true,
                 refused: true,
                 met_interrupt: true,
+                had_effects: true,
                 surroundings: Some(Surroundings {
                     folder: "/data".into(),
                     variables: [("A".to_owned(), Some("1".to_owned())), ("B".to_owned(), None)]

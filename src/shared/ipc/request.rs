@@ -29,6 +29,8 @@ pub enum Job {
         origin: String,
         /// Whether the cell is being replayed after a crash.
         again: bool,
+        /// Whether the process must end rather than let the cell write a file or start a program.
+        forbids_effects: bool,
     },
     /// Drop these values, in this order. The key of a value is the run that made it, a space and its name.
     Release(Vec<String>),
@@ -71,9 +73,9 @@ impl Request {
     /// The request as JSON.
     pub fn to_json(&self) -> Value {
         match &self.job {
-            Job::Cell { needs, library, replacements, origin, again } => json!({
+            Job::Cell { needs, library, replacements, origin, again, forbids_effects } => json!({
                 "run": self.run, "needs": needs, "cell": library, "origin": origin, "again": again,
-                "replacements": replacements,
+                "replacements": replacements, "forbids": forbids_effects,
             }),
             Job::Release(keys) => json!({ "run": self.run, "release": keys }),
             Job::Comm(comm) => json!({ "run": self.run, "comm": comm.to_json() }),
@@ -98,6 +100,7 @@ impl Request {
                     library: told["cell"].as_str()?.into(),
                     origin: text(told, "origin"),
                     again: told["again"] == true,
+                    forbids_effects: told["forbids"] == true,
                 }
             }
         };
@@ -178,6 +181,7 @@ mod tests {
             replacements: vec!["/a.replacement".into()],
             origin: "o".to_owned(),
             again: true,
+            forbids_effects: true,
         };
         for job in [cell, Job::Release(vec!["2 x".to_owned()]), Job::Comm(comm)] {
             let request = Request { run: 3, job };

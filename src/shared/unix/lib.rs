@@ -21,8 +21,8 @@
 //! | signals | [`send`], [`on`], [`listen_for`] |
 //! | crashes | [`on_crash`], [`on_exit`], [`is_first_thread`], [`calls`], [`library_of`] |
 //! | private files | [`private`], [`create_private_folder`], [`make_private`], [`remove_abandoned`] |
-//! | libraries | [`load`], [`Loaded`], [`Image`], [`unbuffer_c_output`] |
-//! | random bytes | `random`, on Linux |
+//! | libraries | [`load`], [`Loaded`], [`Image`], [`symbol_at`], [`address_of`], [`unbuffer_c_output`] |
+//! | only on Linux | `random`, `reporting_effects`, `Joinable` |
 
 use std::ffi::{CStr, c_int, c_uint, c_void};
 use std::fs::{DirBuilder, File, OpenOptions, Permissions};
@@ -35,14 +35,22 @@ use std::process::{Command, ExitStatus};
 use std::ptr::null_mut;
 
 mod copies;
+#[cfg(target_os = "linux")]
+mod effects;
 mod libraries;
 mod processes;
 mod redirect;
+#[cfg(target_os = "linux")]
+mod threads;
 
 pub use copies::{close_all_but, discard_output, fork, go_on_after_fork, wait_for};
-pub use libraries::{Loaded, load, unbuffer_c_output};
+#[cfg(target_os = "linux")]
+pub use effects::reporting_effects;
+pub use libraries::{Loaded, address_of, load, symbol_at, unbuffer_c_output};
 pub use processes::{Lifeline, Process, children, end_this_with_parent, memory_of, processes};
 pub use redirect::Image;
+#[cfg(target_os = "linux")]
+pub use threads::Joinable;
 #[cfg(feature = "tokio")]
 pub use tokio::{
     net::{UnixListener, UnixStream},

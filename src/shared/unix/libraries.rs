@@ -33,6 +33,23 @@ impl Loaded {
     }
 }
 
+/// The name of the exported symbol at an address.
+pub fn symbol_at(address: usize) -> Option<String> {
+    // SAFETY: `dladdr` does not dereference the address, and the name is a C string.
+    unsafe {
+        let mut info = std::mem::zeroed::<libc::Dl_info>();
+        let is_found = libc::dladdr(address as *const c_void, &mut info) != 0;
+        (is_found && !info.dli_sname.is_null())
+            .then(|| CStr::from_ptr(info.dli_sname).to_string_lossy().into_owned())
+    }
+}
+
+/// The address of a symbol of the libraries with which the process has started.
+pub fn address_of(symbol: &str) -> Option<usize> {
+    let symbol = Loaded(libc::RTLD_DEFAULT).symbol(&CString::new(symbol).ok()?).ok()?;
+    Some(symbol.expose_provenance())
+}
+
 fn load_error() -> String {
     // SAFETY: dlerror returns null or a string that lives until the next call.
     unsafe {

@@ -10,6 +10,8 @@
 #[path = "../../common/mod.rs"]
 mod common;
 mod generator;
+#[path = "../shown/seeds.rs"]
+mod seeds;
 #[path = "../shown/mod.rs"]
 mod shown;
 mod valid;
@@ -17,9 +19,8 @@ mod valid;
 use generator::Generator;
 use pillars_engine::Rust;
 use pillars_jupyter::{Cell, CellNumber, Interpreter};
+use seeds::{REPORT, seeds, set_up, set_up_valgrind};
 use shown::{Shown, plain};
-use std::ops::Range;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use valid::Valid;
 
 const DEFINITIONS: &str = include_str!("definitions.txt");
@@ -33,9 +34,6 @@ const CHANGES: usize = 2;
 
 /// How often an arbitrary session then stores a reference and changes its owner, with a cell for each statement.
 const STORES: usize = 3;
-
-/// Valgrind writes this line to standard error before each of its reports.
-const REPORT: &str = "valgrind-reports";
 
 /// Words that only generated code has.
 const GENERATED: [&str; 2] = ["pillars::cell", "__"];
@@ -152,35 +150,6 @@ impl Notebook {
             failure => Ok(failure.is_some()),
         }
     }
-}
-
-/// The seeds that `SEEDS` names, or else the usual ones.
-fn seeds(usual: Range<u64>) -> Vec<u64> {
-    let Ok(text) = std::env::var("SEEDS") else { return usual.collect() };
-    let number = |text: &str| text.parse::<u64>().expect("SEEDS is a number or a range: 7, 0..100");
-    match text.split_once("..") {
-        Some((start, end)) => (number(start)..number(end)).collect(),
-        None => vec![number(&text)],
-    }
-}
-
-/// Sets the environment for a test's engines. The tests take turns, because they need different values.
-fn set_up(wrapper: &str) -> MutexGuard<'static, ()> {
-    static TURN: Mutex<()> = Mutex::new(());
-    let turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
-    if std::env::var_os("PILLARS_HOME").is_none() {
-        common::use_home();
-    }
-    // SAFETY: the other tests wait for their turn, and this one has no engine yet.
-    unsafe { std::env::set_var("PILLARS_WRAPPER", wrapper) };
-    turn
-}
-
-fn set_up_valgrind() -> MutexGuard<'static, ()> {
-    let turn = set_up(&format!("valgrind --quiet --vgdb=no --error-markers={REPORT},"));
-    let found = std::process::Command::new("valgrind").arg("--version").output();
-    assert!(found.is_ok(), "this test needs valgrind: `apt-get install valgrind`");
-    turn
 }
 
 /// Runs a session for each seed, and prints those that fail. `cells` gets the place of the seed among the seeds.

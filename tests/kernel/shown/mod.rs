@@ -1,10 +1,11 @@
 //! Collects what a cell shows, for tests that drive the engine.
 
-use pillars_jupyter::{CellError, CellIo, Media};
+use pillars_jupyter::{CellError, CellId, CellIo, Media};
 use std::sync::Mutex;
 
 #[derive(Default)]
 pub struct Shown {
+    pub id: Option<CellId>,
     pub result: Mutex<Option<String>>,
     pub errors: Mutex<String>,
     /// Standard output, and the text of displays.
@@ -31,6 +32,9 @@ impl CellIo for Shown {
     }
     fn page(&self, _: Media) {}
     fn clear(&self, _: bool) {}
+    fn cell_id(&self) -> Option<CellId> {
+        self.id.clone()
+    }
     fn is_watched(&self) -> bool {
         true
     }

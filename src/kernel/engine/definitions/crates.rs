@@ -84,7 +84,13 @@ pub fn crates(
         let seen = group.iter().filter(|at| !scopes.places[**at].is_older);
         let layouts = seen.flat_map(|at| {
             let parts = of(at).layout.iter().filter(|part| !part.is_member);
-            parts.map(|part| (part.name.clone(), scopes.layout(*at, &part.text)))
+            parts.map(|part| {
+                let layout = scopes.layout(*at, &part.text);
+                (
+                    part.name.clone(),
+                    Layout { associated: scopes.associated(*at, &layout), ..layout },
+                )
+            })
         });
         let layouts: BTreeMap<String, Layout> = layouts.collect();
         let is_plain = group.iter().all(|at| of(at).is_plain_function());

@@ -4,6 +4,7 @@ use super::text::{
     Member, alias, called_methods, derives_types, form_of, head, members, members_of_trait, named,
     names_in, parse, plain, signature, types_of, without,
 };
+use super::units::Unit;
 use crate::compiler::uses_files_or_env;
 use crate::parse::outline::{Inside, Outline};
 use crate::parse::{Item, Kind, Mentions, Space, words};
@@ -12,7 +13,7 @@ use pillars_jupyter::CellNumber;
 use ra_ap_syntax::{AstNode as _, SourceFile};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// A definition, or the import of one name.
 #[derive(Debug)]
@@ -48,6 +49,18 @@ pub struct Definition {
     /// The first cell that had a definition with this text. An import that code uses without naming it, such as a trait,
     /// applies only to later definitions.
     pub since: CellNumber,
+    /// How its statics are told from those of an equal definition, so that they start afresh.
+    pub fresh: Option<Fresh>,
+    pub units: OnceLock<Vec<Unit>>,
+}
+
+/// What gets the number of a definition's cell.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Fresh {
+    /// The symbols of its statics.
+    Symbols,
+    /// The name of its crate, on which the symbol of a static that a macro hides depends.
+    Crate,
 }
 
 /// A part of a definition on which the layout of values can depend.
@@ -98,6 +111,8 @@ impl Definition {
             polars,
             gives: vec![],
             since: cell,
+            fresh: None,
+            units: OnceLock::new(),
         }
     }
 
@@ -197,7 +212,7 @@ impl Definition {
         let mut item = self.item.clone();
         item.piece.text = without(&item.piece.text, names)?;
         item.piece.ready = without(&item.piece.ready, names)?;
-        Some(Arc::new(Self::new(item, self.cell)))
+        Some(Arc::new(Self { fresh: self.fresh, ..Self::new(item, self.cell) }))
     }
 
     /// An `impl` with this member only.

@@ -4,8 +4,10 @@ use super::definition::Definition;
 use super::misfits::Misfits;
 use super::scopes::Scopes;
 use super::text::{is_module_of_functions, parse, signature};
+use super::units::Replacing;
 use super::{Crate, Definitions, Pinned, Refused};
 use crate::compiler::{Compile, Failure};
+use crate::language::gone;
 use crate::parse::{Kind, Split, words};
 use pillars_jupyter::CellNumber;
 use serde_json::Value;
@@ -47,9 +49,10 @@ impl Definitions {
         &self,
         split: &Split,
         cell: CellNumber,
+        replacing: &Replacing,
         compiler: &dyn Compile,
     ) -> Result<(Self, Vec<String>), Refused> {
-        if split.items.is_empty() {
+        if split.items.is_empty() && replacing.leftovers.is_empty() {
             return Ok((self.clone(), vec![]));
         }
         let mut next = self.clone();
@@ -57,9 +60,14 @@ impl Definitions {
             split.items.iter().map(|item| Definition::new(item.clone(), cell)).collect();
         let twice = last_of_each(&mut new);
         self.examine(&mut new, compiler);
+        for each in new.iter_mut().filter(|_| replacing.resets_statics) {
+            each.fresh = self.state_of(each);
+        }
         let new: Vec<Arc<Definition>> = new.into_iter().map(Arc::new).collect();
         next.stay_beside_types(&new);
         next.add(&new);
+        let mut removed = next.remove_units(&replacing.leftovers);
+        removed.retain(|name| split.bindings.iter().all(|variable| variable.name != *name));
         let known = next.retry(&new);
         let mut misfits = Misfits::default();
         let mut warnings = vec![];
@@ -113,7 +121,8 @@ impl Definitions {
                 };
             }
         }
-        warnings.extend(twice);
+        next.note_statics();
+        warnings.extend(twice.into_iter().chain(gone(&removed)));
         warnings.extend(misfits.messages());
         Ok((next, warnings))
     }
@@ -311,7 +320,7 @@ impl Definitions {
 
 impl Definition {
     /// The name by which messages refer to this definition.
-    fn display_name(&self) -> String {
+    pub(super) fn display_name(&self) -> String {
         self.names().into_iter().next().cloned().unwrap_or_else(|| match self.head.is_empty() {
             true => self.item.piece.text.trim().to_owned(),
             false => self.head.clone(),

@@ -5,7 +5,7 @@
 //! of closures. A new version takes the name of the old one only if it makes all the old promises. So it may have more
 //! definitions and other bodies of plain functions, and code that compiled with the old version compiles with the new one.
 
-use super::definition::Definition;
+use super::definition::{Definition, Fresh};
 use super::scopes::{Scopes, Uses};
 use crate::parse::outline::Inside;
 use crate::parse::{Kind, words};
@@ -26,7 +26,10 @@ pub fn promises(
     let decides =
         |it: &&Definition| ["impl Drop ", "impl Copy "].iter().any(|of| it.head.starts_with(of));
     let heads: BTreeSet<&String> = all().filter(decides).map(|it| &it.head).collect();
-    let mut promises = BTreeSet::from([format!("{heads:?}")]);
+    // The symbol of a static that a macro hides changes only with the name of its crate.
+    let afresh: Vec<_> =
+        all().filter(|it| it.fresh == Some(Fresh::Crate)).map(|it| it.cell).collect();
+    let mut promises = BTreeSet::from([format!("{heads:?} {afresh:?}")]);
     let mut open = vec![];
     for (nth, (at, definition)) in group.iter().zip(all()).enumerate() {
         let set = scopes.places[*at].set;

@@ -2,8 +2,10 @@
 
 use super::Definitions;
 use super::crates::{Crate, hashed};
+use super::definition::{Definition, Fresh};
 use crate::language::quoted;
 use crate::parse::{Kind, Split, has_word, words};
+use crate::process::statics::PREFIX;
 use crate::variable::Variables;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,6 +20,29 @@ pub struct Instances {
 }
 
 impl Definitions {
+    /// Remembers the statics of the current crates that can change.
+    pub(super) fn note_statics(&mut self) {
+        for (path, symbol) in self.current.values().flat_map(|(_, statics)| statics) {
+            let is_hidden = symbol.as_ref().is_none_or(|symbol| !symbol.starts_with(PREFIX));
+            self.stateful.insert(path.clone(), is_hidden);
+        }
+    }
+
+    /// If a definition has statics that can change, what it takes to make them anew.
+    pub(super) fn state_of(&self, definition: &Definition) -> Option<Fresh> {
+        let text = &definition.item.piece.text;
+        let is_call = definition.item.kind == Kind::MacroCall;
+        let is_own = |path: &String| match is_call {
+            true => path.split("::").any(|name| has_word(text, name)),
+            false => {
+                path.rsplit("::").next().is_some_and(|name| has_word(text, name))
+                    && definition.has_static()
+            }
+        };
+        let own = self.stateful.iter().filter(|(path, _)| is_own(path));
+        own.map(|(_, is_hidden)| if *is_hidden { Fresh::Crate } else { Fresh::Symbols }).max()
+    }
+
     /// The sentences about what the cell with these parts has reset.
     pub fn resets(&mut self, cell: &Split, variables: &Variables) -> Vec<String> {
         if cell.items.is_empty() && cell.commands.is_empty() && cell.extern_crates.is_empty() {
@@ -50,6 +75,10 @@ impl Definitions {
         let mut statics = changed(&self.instances.statics, &now.statics);
         // A static that the cell itself defines is meant to be new.
         statics.retain(|path| cell.items.iter().all(|item| item.name() != Some(path)));
+        let fresh =
+            self.list.iter().filter(|it| it.fresh.is_some() && cell.items.contains(&it.item));
+        let fresh: BTreeSet<String> = fresh.flat_map(|it| words(&it.item.piece.text)).collect();
+        statics.retain(|path| path.split("::").all(|name| !fresh.contains(name)));
         let types = changed(&self.instances.types, &now.types);
         self.instances = now;
         let reset = |path: &String| format!("the static `{path}` was reset to its first value\n");

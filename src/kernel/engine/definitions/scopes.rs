@@ -250,10 +250,14 @@ impl Scopes {
     /// The linker symbol of a static in the definition `at`. It changes with the static's text and with the layout of its
     /// type, but not with the static's crate.
     pub fn symbol(&self, at: usize, found: &Static) -> String {
-        let Definition { item, cell, .. } = self.definition(at);
+        let Definition { item, cell, fresh, .. } = self.definition(at);
         // An included file may have changed when the cell runs again.
-        let cell = uses_files_or_env(&item.piece.text).then_some(cell);
-        let layout = self.layout(at, &found.uses).hash;
+        let cell = (fresh.is_some() || uses_files_or_env(&item.piece.text)).then_some(cell);
+        let layout = self.layout(at, &found.uses);
+        let layout = match layout.may_project {
+            true => format!("{} {:?}", layout.hash, self.associated(at, &layout)),
+            false => layout.hash,
+        };
         let hash = Sha256::digest(format!("{layout} {} {cell:?}", found.text));
         format!("{PREFIX}{}.{}", hex(&hash[..8]), found.path)
     }
@@ -298,12 +302,59 @@ impl Scopes {
                 texts.insert(&import.item.piece.text);
             }
         }
+        let may_project = texts.iter().any(|text| may_project(text));
         let mut hash = Sha256::new();
         for text in texts {
             hash.update((text.len() as u64).to_le_bytes());
             hash.update(text);
         }
-        Layout { hash: hex(&hash.finalize()[..12]), words: mentioned }
+        Layout {
+            hash: hex(&hash.finalize()[..12]),
+            words: mentioned,
+            may_project,
+            associated: BTreeSet::new(),
+        }
+    }
+
+    /// The layouts of the associated types and constants that a generic type could reach from a type with this layout, as
+    /// `Peekable<Lexer>` reaches the `Item` of `Lexer`.
+    pub fn associated(&self, at: usize, layout: &Layout) -> BTreeSet<String> {
+        let set = self.places[at].set;
+        let impls: BTreeSet<usize> = self.by_member.values().flatten().copied().collect();
+        let mut open: Vec<usize> =
+            impls.into_iter().filter(|it| self.definition(*it).is_of_trait()).collect();
+        open.retain(|it| !self.places[*it].is_older || self.places[*it].set == set);
+        let (mut named, mut hashes) = (layout.words.clone(), BTreeSet::new());
+        loop {
+            // An `impl` for a type of another crate, or for all types, can be reached from any type.
+            let is_reached = |it: &mut usize| {
+                let header = words(&self.definition(*it).head);
+                let is_type = |at: usize| {
+                    !matches!(self.definition(at).item.kind, Kind::Trait | Kind::Import)
+                };
+                let mut own = header
+                    .iter()
+                    .filter(|word| self.meant(set, word).into_iter().any(is_type))
+                    .peekable();
+                own.peek().is_none()
+                    || own.any(|word| named.contains(word) || self.is_alias(set, word))
+            };
+            let reached: Vec<usize> = open.extract_if(.., is_reached).collect();
+            if reached.is_empty() {
+                return hashes;
+            }
+            for at in reached {
+                for part in &self.definition(at).layout {
+                    let Layout { hash, words, .. } = self.layout(at, &part.text);
+                    named.extend(words);
+                    hashes.insert(hash);
+                }
+            }
+        }
+    }
+
+    fn is_alias(&self, set: Option<usize>, word: &str) -> bool {
+        self.meant(set, word).into_iter().any(|at| self.definition(at).alias.is_some())
     }
 
     /// Whether a path in `text` that ends in `member` may lead to this `impl`. `Mutex::new` is not the `new` of `Job`.
@@ -333,4 +384,20 @@ pub struct Layout {
     pub hash: String,
     /// The words in these texts.
     pub words: BTreeSet<String>,
+    /// Whether these texts have a generic type whose layout may depend on an associated item of its argument.
+    pub may_project: bool,
+    /// For the type of a crate, the result of [`Scopes::associated`].
+    pub associated: BTreeSet<String>,
+}
+
+/// Generic types that hold their arguments and nothing that a trait derives from them.
+const CONTAINERS: &str = "Arc BTreeMap BTreeSet BinaryHeap Box Cell HashMap HashSet Mutex Option Rc RefCell Result RwLock Vec VecDeque Weak";
+
+/// Whether the text of a type has another generic type than a standard container.
+pub fn may_project(text: &str) -> bool {
+    text.match_indices('<').any(|(at, _)| {
+        let generic =
+            text[..at].trim_end().rsplit(|c: char| !c.is_alphanumeric() && c != '_').next();
+        !CONTAINERS.split(' ').any(|it| Some(it) == generic)
+    })
 }

@@ -64,7 +64,7 @@ impl Session {
         let parts = split_with(code, &|name| self.definitions.macro_writes_items(name));
         let (definitions, notes) = self
             .definitions
-            .with(&parts, self.cell.into(), &self.compiler)
+            .with(&parts, self.cell.into(), &Default::default(), &self.compiler)
             .expect("the cell compiles");
         self.definitions = definitions;
         (self.compiler.builds.borrow().len() - before, notes.concat())

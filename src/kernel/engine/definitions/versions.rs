@@ -2,6 +2,7 @@
 //! memory layout is the same.
 
 use super::Definitions;
+use super::scopes::{Layout, may_project};
 use crate::compiler::CRATE_PREFIX;
 use crate::parse::words;
 use crate::variable::Variables;
@@ -33,8 +34,13 @@ impl Definitions {
                 let name = words(rest).into_iter().next()?;
                 let layout = self.crates.get(&from)?.layouts.get(&name)?;
                 let mut homes = self.homes.get(&name)?.iter();
-                let now =
-                    homes.find(|home| self.crates[*home].layouts.get(&name) == Some(layout))?;
+                let is_same = |new: &Layout| {
+                    let projects = layout.may_project || may_project(type_name);
+                    new.hash == layout.hash
+                        && (!projects || new.associated.is_superset(&layout.associated))
+                };
+                let now = homes
+                    .find(|home| self.crates[*home].layouts.get(&name).is_some_and(is_same))?;
                 Some(format!("{now}::{rest}"))
             });
             newest.push_str(&found.unwrap_or_else(|| format!("{CRATE_PREFIX}{part}")));

@@ -45,10 +45,16 @@ pub const COMMANDS: &[Command] = &[
         Ok(())
     }),
     (":vars", "", "lists the variables with their types", |engine, _, io| {
-        match engine.session.variables.is_empty() {
-            true => io.stdout("no variables yet; define one with `let name = 1;`\n"),
-            false => io.stdout(&variables(&engine.session.variables)),
+        let session = &engine.session;
+        if session.variables.is_empty() {
+            io.stdout("no variables yet; define one with `let name = 1;`\n");
         }
+        let listing = variables(&session.variables);
+        let line = |(name, line): (&String, &str)| match session.notebook.is_stale(name) {
+            true => format!("{line}  // stale: {}\n", session.refresh([name])),
+            false => format!("{line}\n"),
+        };
+        io.stdout(&session.variables.keys().zip(listing.lines()).map(line).collect::<String>());
         Ok(())
     }),
     (":type", "EXPRESSION", "shows the type of an expression without evaluating it", Rust::type_of),
@@ -92,6 +98,12 @@ pub const COMMANDS: &[Command] = &[
         "",
         "marks this cell: it is not run again after a crash",
         // The interpreter checks for this command when it runs the cell.
+        |_, _, _| Ok(()),
+    ),
+    (
+        ":repeat",
+        "",
+        "marks this cell: it runs again after a crash, even if it writes files",
         |_, _, _| Ok(()),
     ),
     (
@@ -213,7 +225,7 @@ impl Rust {
 
     fn clear(&mut self, _: &str, io: &dyn CellIo) -> Result<(), CellError> {
         io.lost();
-        self.started = None;
+        self.drop_variables();
         self.session = SessionState::default();
         self.log = Log::default();
         self.tests = testing::Tests::default();

@@ -79,8 +79,6 @@ impl Rust {
     /// Restores the variables after the process has died, and returns the cell's error. If a thread from an earlier cell
     /// caused the crash, `thread` is the shared library with that thread's code.
     pub(super) fn died(&mut self, death: &Death, thread: Option<&Path>) -> CellError {
-        let how = death.how();
-        let places = self.places_of(&death.calls);
         let message = match self.restore(thread) {
             Ok(message) => message,
             Err(reason) => {
@@ -89,6 +87,12 @@ impl Rust {
                 format!("all variables are lost ({reason})")
             }
         };
+        self.crash_error(death, &message)
+    }
+
+    /// The error of a cell whose process has died. The `message` tells what became of the variables.
+    pub(super) fn crash_error(&self, death: &Death, message: &str) -> CellError {
+        let (how, places) = (death.how(), self.places_of(&death.calls));
         let at = places.first().map(|place| format!(", in {place}"));
         let at = at.unwrap_or_default();
         let reason = format!("the process that ran the cell ended ({how}{at}); {message}");

@@ -79,7 +79,7 @@ impl CellIo for WithPlaces<'_> {
     fn lost(&self) {
         self.io.lost();
     }
-    fn upcoming(&self) -> Vec<String> {
+    fn upcoming(&self) -> Vec<pillars_jupyter::Upcoming> {
         self.io.upcoming()
     }
     fn is_watched(&self) -> bool {

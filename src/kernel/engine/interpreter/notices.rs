@@ -1,4 +1,4 @@
-//! Notices below a cell, which disappear when the next cell runs. Batch runs do not show them, so that they are not saved in
+//! Notices below a cell, which disappear when the next cell runs. Batch runs send no cell ids and show none, so that they are not saved in
 //! the notebook.
 
 use pillars_jupyter::{CellIo, CellNumber, Media};
@@ -11,10 +11,10 @@ impl Notices {
     /// Shows sentences, one per line.
     pub fn show(&mut self, number: CellNumber, sentences: &[String], io: &dyn CellIo) {
         let text = sentences.concat();
-        if text.is_empty() || !io.is_watched() {
+        if text.is_empty() || !io.is_watched() && io.cell_id().is_none() {
             return;
         }
-        let id = format!("notice {number}");
+        let id = format!("notice {number} {}", self.0.len());
         let escaped = text.replace('&', "&amp;").replace('<', "&lt;");
         let html = format!("<pre style=\"opacity: 0.7\">{escaped}</pre>");
         io.display(Media::plain(text.trim_end()).with("text/html", html), Some(&id));

@@ -6,12 +6,11 @@ use crate::language::quoted;
 use crate::library::memory;
 use crate::process::listener::Answers;
 use crate::process::{Child, Ran};
-use crate::session::{Log, Step};
-use pillars_ipc::{Job, Outcome, Request};
+use crate::session::{Ended, Log, Replay, Step};
+use pillars_ipc::{Job, Outcome, Request, Surroundings};
 use pillars_jupyter::CellNumber;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 /// The state of the new process after the cells that have been replayed so far.
@@ -25,6 +24,8 @@ struct Restored {
     doubtful: BTreeMap<String, ChangedBy>,
     /// Whether a cell that changed borrows was skipped. A destructor might then read what is gone, so nothing is dropped.
     leaks: bool,
+    /// The cells that were skipped for their effects.
+    with_effects: BTreeSet<CellNumber>,
     /// The steps that have been replayed.
     done: Vec<Step>,
 }
@@ -36,6 +37,8 @@ enum ChangedBy {
     Cell(CellNumber),
     /// Sliders and widgets that the user had moved.
     Widgets,
+    /// The clock, which the cell with this number has read again.
+    Clock(CellNumber),
 }
 
 impl Restored {
@@ -59,6 +62,7 @@ impl Restored {
     fn with(&mut self, step: Step, end: Outcome) {
         let mut readable = step.handed.iter().chain(&step.changeable);
         let reason = readable.find_map(|name| self.doubtful.get(name)).copied();
+        let reason = reason.or(step.reads_clock.then_some(ChangedBy::Clock(step.cell)));
         self.outdated.retain(|name| !end.put.contains(name));
         for name in end.put.iter().chain(&step.changeable) {
             match reason {
@@ -77,7 +81,7 @@ impl Restored {
 
 impl Rust {
     /// Replays the session's cells in a new process, and returns a sentence about the restored variables. It skips cells
-    /// with `:once`, and cells that need their variables. If a background thread caused the crash, `thread` is the shared
+    /// with `:once` or with effects, and cells that need their variables. If a background thread caused the crash, `thread` is the shared
     /// library with its code. The cell that spawned the thread is then skipped, because it would crash the new process too.
     pub(super) fn restore(&mut self, thread: Option<&Path>) -> Result<String, String> {
         let begin = Instant::now();
@@ -115,11 +119,15 @@ impl Rust {
         self.thread = thread.map(Path::to_owned);
         let left = 'again: loop {
             let program = started.compiler.library().runner();
-            stopper.restoring();
+            stopper.starting();
             // The old process ends first, to free its memory.
             started.child.end();
-            started.child = Child::start(&program, memory::limit(), self.toolchain.as_ref())?;
-            started.pid.store(started.child.pid(), Ordering::Relaxed);
+            started.use_child(Child::start(
+                &program,
+                memory::limit(),
+                self.toolchain.as_ref(),
+                &Surroundings::default(),
+            )?);
             stopper.repeating();
             let mut left = Restored::default();
             let mut is_enough = false;
@@ -138,7 +146,9 @@ impl Rust {
                 release(&mut started.child, &step.released, left.leaks);
                 left.doubt(&step.changed_by_widgets, ChangedBy::Widgets);
                 let has_all = step.handed.iter().all(|name| left.has(name));
-                if is_enough || step.once || left_out.contains(&step.cell) || !has_all {
+                let is_skipped = matches!(step.replay, Replay::Never | Replay::HadEffects);
+                left.with_effects.extend((step.replay == Replay::HadEffects).then_some(step.cell));
+                if is_enough || is_skipped || left_out.contains(&step.cell) || !has_all {
                     left.without(step);
                     continue;
                 }
@@ -162,6 +172,7 @@ impl Rust {
                     library: step.library.clone(),
                     origin: step.origin.clone(),
                     again: true,
+                    forbids_effects: step.replay != Replay::WithEffects,
                 };
                 let request = Request { run: step.run, job };
                 let mut answers = Answers::again(&step.answers);
@@ -187,7 +198,15 @@ impl Rust {
             break left;
         };
         let before = self.session.names();
+        let made_by: BTreeMap<String, CellNumber> =
+            self.session.variables.iter().map(|(name, it)| (name.clone(), it.cell)).collect();
         self.session.lose(&|name| !left.has(name));
+        for (name, cell) in made_by.into_iter().filter(|(name, _)| !left.has(name)) {
+            let help = format!(
+                "`{name}` was lost when the process that runs cells ended; run cell {cell} again"
+            );
+            self.session.ended.entry(name).or_insert(Ended::Because(help));
+        }
         let released = self
             .log
             .steps()
@@ -205,15 +224,21 @@ impl Rust {
             self.log.add(Step { released: due.map(|(_, key)| key).collect(), ..step });
         }
         self.log.released = released.into_iter().map(|(_, key)| key).collect();
-        let message = restored(&before, &self.session.names(), &left.doubtful, begin.elapsed());
-        Ok(match cells.len() {
-            0 => message,
-            count => format!(
-                "{message}; for this, {count} earlier {} ran again, with {} side effects; begin a cell with `:once` if it must not run again",
-                if count == 1 { "cell" } else { "cells" },
-                if count == 1 { "its" } else { "their" },
-            ),
-        })
+        let mut message = restored(&before, &self.session.names(), &left.doubtful, begin.elapsed());
+        match cells.len() {
+            0 => {}
+            1 => message += "; for this, 1 earlier cell ran again",
+            count => message += &format!("; for this, {count} earlier cells ran again"),
+        }
+        let skipped: Vec<String> = left.with_effects.iter().map(CellNumber::to_string).collect();
+        if !skipped.is_empty() {
+            let (cells, they) = if skipped.len() == 1 { ("cell", "it") } else { ("cells", "they") };
+            message += &format!(
+                "; {cells} {} did not run again, because {they} wrote a file or started a program; `:repeat` on a cell's first line allows that",
+                skipped.join(", ")
+            );
+        }
+        Ok(message)
     }
 }
 
@@ -244,18 +269,24 @@ fn restored(
         _ => format!("{back}; these variables are lost: {}", quoted(lost)),
     };
     let other = doubtful.iter().filter(|(name, _)| after.contains(*name));
-    let (other, by): (Vec<&String>, BTreeSet<&ChangedBy>) = other.unzip();
-    if !other.is_empty() {
+    let (timed, changed): (Vec<_>, Vec<_>) =
+        other.partition(|(_, by)| matches!(by, ChangedBy::Clock(_)));
+    for (other, [first, last]) in
+        [(changed, ["changes by ", " were not repeated"]), (timed, ["", " read the clock again"])]
+    {
+        let (other, by): (Vec<&String>, BTreeSet<&ChangedBy>) = other.into_iter().unzip();
         let told_of = |by: &ChangedBy| match by {
-            ChangedBy::Cell(number) => format!("cell {number}"),
+            ChangedBy::Cell(number) | ChangedBy::Clock(number) => format!("cell {number}"),
             ChangedBy::Widgets => "sliders and widgets".to_owned(),
         };
         let by: Vec<String> = by.into_iter().map(told_of).collect();
-        message.push_str(&format!(
-            "; changes by {} were not repeated, so these variables may have other values: {}",
-            by.join(", "),
-            quoted(other)
-        ));
+        if !other.is_empty() {
+            message += &format!(
+                "; {first}{}{last}, so these variables may have other values: {}",
+                by.join(", "),
+                quoted(other)
+            );
+        }
     }
     message
 }
@@ -292,7 +323,8 @@ mod tests {
             tied: BTreeSet::new(),
             is_complete: true,
             released: vec![],
-            once: false,
+            replay: Replay::WithoutEffects,
+            reads_clock: false,
             is_long: false,
             run: 0,
             origin: String::new(),

@@ -4,13 +4,13 @@ use super::faults::place_of;
 use super::locations::WithPlaces;
 use super::{Rust, not_started};
 use crate::compiler::{Compile as _, Compiler, FAST, Source};
-use crate::parse::{Split, words};
-use crate::process::Ran;
+use crate::parse::{Split, has_word, words};
 use crate::process::listener::Answers;
 use crate::process::reader::comm_job;
-use crate::session::{Ended as Gone, STATICS, Step};
+use crate::process::{Death, Ran};
+use crate::session::{Ended as Gone, Replay, STATICS, Step};
 use crate::statements::Program;
-use pillars_ipc::{Job, Outcome, Request};
+use pillars_ipc::{Fault, Job, Outcome, Request};
 use pillars_jupyter::{Cell, CellError, CellIo, CommMessage};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -33,18 +33,61 @@ pub(super) struct Ended {
     is_worth_optimising: bool,
 }
 
+/// Words of code that reads a clock.
+const CLOCKS: [&str; 2] = ["Instant", "SystemTime"];
+
+/// Words of code that writes files or starts programs. Only on Linux does the process notice that by itself.
+const EFFECTS: [&str; 7] =
+    ["Command", "File", "OpenOptions", "fs", "save", "write_csv", "write_parquet"];
+
+impl Ended {
+    /// Whether the statements ran to their end.
+    pub(super) fn is_complete(&self) -> bool {
+        self.outcome.is_complete
+    }
+
+    /// The error that ended them, if any.
+    pub(super) fn fault(self) -> Option<Fault> {
+        self.outcome.fault
+    }
+}
+
 impl Rust {
-    /// Runs a compiled cell in its process.
+    /// Runs a compiled cell in its process, and restores the session if that process dies.
     pub(super) fn run(
         &mut self,
         program: &Program,
         cell: &Cell,
         io: &dyn CellIo,
     ) -> Result<Ended, CellError> {
+        if let Some(started) = &self.started {
+            self.ahead.work(io.upcoming(), cell.number, program, &self.session, &started.compiler);
+        }
+        self.run_program(program, io)?.map_err(|death| {
+            // If the outermost frame is not in this cell's code, a thread spawned by an earlier cell has crashed.
+            let first = death.calls.last().map(|(file, _)| Path::new(file));
+            let is_own = |file: &Path| {
+                file == program.library || program.needs.iter().any(|need| need == file)
+            };
+            // The exception is an earlier cell's closure that the library calls for this cell, as in a simulation.
+            let is_lent =
+                |file: &Path| death.called_by_library && self.log.made(&program.handed, file);
+            let left =
+                first.filter(|file| !death.on_main_thread && !is_own(file) && !is_lent(file));
+            io.lost();
+            self.died(&death, left)
+        })
+    }
+
+    /// Runs a program. The inner `Err` tells how its process died.
+    pub(super) fn run_program(
+        &mut self,
+        program: &Program,
+        io: &dyn CellIo,
+    ) -> Result<Result<Ended, Death>, CellError> {
         let Some(started) = &mut self.started else { return Err(not_started()) };
         self.programs.insert(format!("{}.rs", program.source.name), program.lines.clone());
         let stopper = self.stopper.clone();
-        self.ahead.work(io.upcoming(), cell.number, program, &self.session, &started.compiler);
         let begin = Instant::now();
         self.runs += 1;
         let builds = self.log.quick_builds(&program.source, &program.handed);
@@ -56,6 +99,7 @@ impl Rust {
             library: program.library.clone(),
             origin: self.origin.clone(),
             again: false,
+            forbids_effects: false,
         };
         let mut answers = Answers::default();
         let begun = &mut || stopper.code_runs();
@@ -71,32 +115,17 @@ impl Rust {
         );
         self.stopper.code_ends();
         drop(timer);
-        match ran {
-            Ran::Ended(outcome) => {
-                let took = begin.elapsed();
-                let is_worth_optimising = took > if io.is_watched() { LONG } else { LONG_IN_BATCH };
-                Ok(Ended {
-                    outcome,
-                    answers: answers.given,
-                    is_long: took > LONG,
-                    is_worth_optimising,
-                })
-            }
-            Ran::Died(death) => {
-                // If the outermost frame is not in this cell's code, a thread spawned by an earlier cell has crashed.
-                let first = death.calls.last().map(|(file, _)| Path::new(file));
-                let is_own = |file: &Path| {
-                    file == program.library || program.needs.iter().any(|need| need == file)
-                };
-                // The exception is an earlier cell's closure that the library calls for this cell, as in a simulation.
-                let is_lent =
-                    |file: &Path| death.called_by_library && self.log.made(&program.handed, file);
-                let left =
-                    first.filter(|file| !death.on_main_thread && !is_own(file) && !is_lent(file));
-                io.lost();
-                Err(self.died(&death, left))
-            }
-        }
+        let took = begin.elapsed();
+        let is_worth_optimising = took > if io.is_watched() { LONG } else { LONG_IN_BATCH };
+        Ok(match ran {
+            Ran::Ended(outcome) => Ok(Ended {
+                outcome,
+                answers: answers.given,
+                is_long: took > LONG,
+                is_worth_optimising,
+            }),
+            Ran::Died(death) => Err(death),
+        })
     }
 
     /// Records a cell's result: the variables that exist now, and the step that restores them after a crash.
@@ -105,7 +134,7 @@ impl Rust {
         program: Program,
         ended: Ended,
         cell: &Cell,
-        is_once: bool,
+        replay: Replay,
     ) -> Result<(), CellError> {
         let Ended { outcome: end, answers, is_long, is_worth_optimising } = ended;
         // A cell also counts as interrupted if only one of its threads was stopped.
@@ -137,6 +166,17 @@ impl Rust {
             changeable.insert(STATICS.to_owned());
         }
         let leaves = !program.handed.is_empty() || !end.put.is_empty() || program.has_statics;
+        let mentions = |word: &&str| {
+            has_word(&cell.code, word) || session.definitions.mention(&program.source.needs, word)
+        };
+        let had_effects =
+            end.had_effects || !cfg!(target_os = "linux") && EFFECTS.iter().any(mentions);
+        let replay = match replay {
+            _ if was_interrupted => Replay::Never,
+            Replay::WithoutEffects if had_effects => Replay::HadEffects,
+            asked => asked,
+        };
+        let reads_clock = CLOCKS.iter().any(mentions);
         if leaves || end.surroundings.is_some() {
             self.log.add(Step {
                 cell: cell.number,
@@ -149,7 +189,8 @@ impl Rust {
                 is_complete: end.is_complete,
                 released: vec![],
                 put: end.put,
-                once: is_once || was_interrupted,
+                replay,
+                reads_clock,
                 is_long,
                 run: self.runs,
                 origin: self.origin.clone(),

@@ -3,6 +3,7 @@
 use super::Rust;
 use super::shell::failed;
 use crate::parse::{Split, allocator, failures, split};
+use crate::session::Replay;
 use pillars_ipc::Surroundings;
 use pillars_jupyter::{Cell, CellError, CellIo};
 
@@ -25,7 +26,7 @@ impl Rust {
         let messages = self.session.settings.attributes.apply(&mut parts).map_err(refused)?;
         messages.iter().for_each(|message| io.stdout(message));
         if let Some(first) = allocator::installing(&mut parts).map_err(refused)? {
-            self.run_code(&first, cell, false, io)?;
+            self.run_code(&first, cell, Replay::WithoutEffects, io)?;
         }
         Ok(parts)
     }
@@ -38,7 +39,7 @@ impl Rust {
     /// Runs code that changes a setting of the process. Like a change to a static, it is repeated after a crash.
     fn set(&mut self, code: String, io: &dyn CellIo) -> Result<(), CellError> {
         let parts = Split { has_statics: true, ..split(&code) };
-        self.run_code(&parts, &Cell { code, number: self.cell_number }, false, io)
+        self.run_code(&parts, &Cell { code, number: self.cell_number }, Replay::WithoutEffects, io)
     }
 
     pub(super) fn set_env(&mut self, rest: &str, io: &dyn CellIo) -> Result<(), CellError> {

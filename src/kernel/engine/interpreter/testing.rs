@@ -1,12 +1,15 @@
-//! `:test` runs the session's `#[test]` functions. It compiles the definitions once more as tests see them, and then
-//! returns to the session's own.
+//! `:test` runs the session's `#[test]` functions. It compiles the definitions once more as tests see them, and runs
+//! them in a process of their own, where all statics start afresh.
 
-use super::Rust;
 use super::load::make_room_for;
+use super::{Rust, not_started};
 use crate::language::quoted;
+use crate::library::memory;
 use crate::parse::testing::{Tested, tested};
 use crate::parse::{Item, Split, split};
+use crate::process::Child;
 use crate::session::SessionState;
+use crate::statements::Program;
 use pillars_jupyter::{Cell, CellError, CellIo, CellNumber};
 use std::collections::BTreeMap;
 
@@ -18,12 +21,24 @@ pub const TEST: &str = ":test";
 pub struct Tests(BTreeMap<CellNumber, Vec<Item>>);
 
 impl Tests {
-    /// Adds the tests of a cell, and removes what its definitions replace. Returns a notice if tests are lost that way.
-    pub fn add(&mut self, parts: &Split, cell: CellNumber) -> Option<String> {
+    /// Adds the tests of a cell, and removes what its definitions replace and the tests of the `replaced` runs. Returns a
+    /// notice if tests are lost that way.
+    pub fn add(
+        &mut self,
+        parts: &Split,
+        cell: CellNumber,
+        replaced: &[CellNumber],
+    ) -> Option<String> {
         let names = |items: &[Item]| -> Vec<String> {
             items.iter().filter_map(|item| tested(item, "")).flat_map(|it| it.names).collect()
         };
         let (mut lost, kept) = (vec![], names(&parts.tests));
+        for old in replaced.iter().filter_map(|run| self.0.remove(run)) {
+            // A test function is also a definition, whose end has its own notice.
+            lost.extend(
+                names(&old).into_iter().filter(|name| name.contains("::") && !kept.contains(name)),
+            );
+        }
         for new in parts.items.iter().chain(&parts.tests) {
             for items in self.0.values_mut() {
                 let before = items.clone();
@@ -84,9 +99,25 @@ impl Rust {
         let Some(program) = prepared.plan.program else { return Ok(()) };
         let definitions =
             std::mem::replace(&mut self.session.definitions, prepared.session.definitions);
-        let ran = self.run(&program, &cell, io);
-        let ended = ran.and_then(|ran| self.record(program, ran, &cell, false));
+        let ended = self.run_apart(&program, io);
         self.session.definitions = definitions;
         ended
+    }
+
+    /// Runs a program in a new process, in the folder and the environment that cells have set.
+    fn run_apart(&mut self, program: &Program, io: &dyn CellIo) -> Result<(), CellError> {
+        let Some(started) = &mut self.started else { return Err(not_started()) };
+        let (runner, surroundings) =
+            (started.compiler.library().runner(), started.child.surroundings());
+        self.stopper.starting();
+        let apart = Child::start(&runner, memory::limit(), self.toolchain.as_ref(), surroundings);
+        self.stopper.code_ends();
+        let own = started.use_child(apart.map_err(|reason| CellError::new("NotReady", reason))?);
+        let ran = self.run_program(program, io);
+        self.started.as_mut().map(|started| started.use_child(own));
+        match ran? {
+            Ok(ended) => ended.fault().map_or(Ok(()), |fault| Err(self.fault_error(fault, &[]))),
+            Err(death) => Err(self.crash_error(&death, "the variables are unchanged")),
+        }
     }
 }

@@ -145,9 +145,10 @@ impl Writer<'_> {
         let mut executor = format!("{CELL}::block_on");
         if let Some(made) = session.definitions.deps.runtime() {
             let runtime = format!("{CELL}::resident(|| ::tokio::runtime::{}.unwrap())", made.make);
+            let on = |part| format!("(|it| {runtime}{part}.block_on({CELL}::interruptible(it)))");
             match (facts.awaits, made.is_old) {
-                (true, true) => executor = format!("{runtime}.handle().block_on"),
-                (true, false) => executor = format!("{runtime}.block_on"),
+                (true, true) => executor = on(".handle()"),
+                (true, false) => executor = on(""),
                 (false, true) => {}
                 (false, false) => self.line(&format!("let _entered = {runtime}.enter();")),
             }

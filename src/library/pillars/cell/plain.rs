@@ -38,6 +38,11 @@ pub fn pillars_block_on(future: Pin<&mut dyn Future<Output = ()>>) {
 }
 
 #[unsafe(no_mangle)]
+pub fn pillars_before_poll(context: &std::task::Context) {
+    crate::waits::before_poll(context);
+}
+
+#[unsafe(no_mangle)]
 pub fn pillars_resident(
     id: TypeId,
     make: &mut dyn FnMut() -> &'static dyn Any,

@@ -23,6 +23,7 @@ unsafe extern "Rust" {
     safe fn pillars_stands_at(name: &str, at: *const ());
     safe fn pillars_complete();
     safe fn pillars_is_complete() -> bool;
+    safe fn pillars_before_poll(context: &Context);
 }
 
 /// Moves a variable to the heap, for later cells. The engine reads `T` from the compiler's listing of the call.
@@ -180,6 +181,16 @@ pub enum Ended {}
 /// Reports that the cell's statements have run to their end.
 pub fn complete() {
     pillars_complete();
+}
+
+/// Lets an interrupt end the cell while it waits for a future.
+pub async fn interruptible<F: Future>(future: F) -> F::Output {
+    let mut future = std::pin::pin!(future);
+    let polled = std::future::poll_fn(|context| {
+        pillars_before_poll(context);
+        future.as_mut().poll(context)
+    });
+    polled.await
 }
 
 /// Runs statements that call [`complete`] and then wait for ever. Their frame stays, with the variables in it.

@@ -1,0 +1,195 @@
+//! Finds stale values, and the cells that make them fresh.
+
+use super::Notebook;
+use super::making::{Making, is_state};
+use crate::definitions::units::Reached;
+use crate::language::quoted;
+use crate::session::SessionState;
+use crate::variable::Variables;
+use pillars_jupyter::CellId;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The beginning of the line about the stale values that a cell uses.
+const STALE: &str = "stale: ";
+
+impl Notebook {
+    /// The makings of a value and of all its inputs.
+    pub(super) fn ancestry(&self, name: &str) -> Vec<&Making> {
+        let mut open: Vec<&Making> = self.values.get(name).into_iter().map(|it| &**it).collect();
+        let (mut all, mut seen) = (vec![], BTreeSet::new());
+        while let Some(making) = open.pop() {
+            if seen.insert(std::ptr::from_ref(making)) {
+                open.extend(making.inputs.iter().map(|it| &**it));
+                all.push(making);
+            }
+        }
+        all
+    }
+
+    /// The names of the outdated variables and definitions from which a value was made. It is stale if there are any.
+    pub(super) fn causes(&self, name: &str) -> BTreeSet<String> {
+        let mut causes = BTreeSet::new();
+        for making in self.ancestry(name) {
+            let is_edited = making.statements.as_ref().is_some_and(|(cell, text)| {
+                self.place(cell).and_then(|it| it.makes.get(&making.name)) != Some(text)
+            });
+            causes.extend(is_edited.then(|| making.name.clone()));
+            let retired = making.units.iter().filter(|(unit, _)| self.retired.contains_key(unit));
+            causes.extend(retired.map(|(_, name)| name).chain(&making.flaws).cloned());
+        }
+        causes
+    }
+
+    /// Whether a value is stale.
+    pub fn is_stale(&self, name: &str) -> bool {
+        !self.causes(name).is_empty()
+    }
+
+    /// If a cell gets a value from another cell than in a run from top to bottom: that cell, and the right one.
+    pub(super) fn displaced(&self, id: &CellId, name: &str) -> Option<(usize, usize)> {
+        let (binder, source) = (self.binder(name)?, self.source(self.index(id)?, name)?);
+        (binder != source).then_some((binder, source))
+    }
+
+    /// The cells that must run, in order, so that the `goals` and they themselves read only fresh values.
+    fn remedy(&self, goals: BTreeSet<usize>, variables: &Variables) -> BTreeSet<usize> {
+        let mut cells = goals;
+        loop {
+            // The cell that has bound each name, as these cells run one after the other.
+            let mut bound: BTreeMap<&String, usize> = BTreeMap::new();
+            let mut more = BTreeSet::new();
+            for &at in &cells {
+                for name in &self.places[at].reads {
+                    let Some(source) = self.source(at, name) else { continue };
+                    let exists = variables.contains_key(name) || is_state(name);
+                    let is_fresh =
+                        exists && self.binder(name) == Some(source) && !self.is_stale(name);
+                    if bound.get(name).map_or(!is_fresh, |by| *by != source) {
+                        more.insert(source);
+                    }
+                    if more.contains(&source) || cells.contains(&source) {
+                        more.extend(
+                            (source..at).filter(|it| self.places[*it].makes.contains_key(name)),
+                        );
+                    }
+                }
+                bound.extend(self.places[at].binds.iter().map(|name| (name, at)));
+            }
+            if more.is_subset(&cells) {
+                return cells;
+            }
+            cells.extend(more);
+        }
+    }
+
+    /// `cell 3` or `cells 3, 7, 5`.
+    fn cells(&self, places: &BTreeSet<usize>) -> String {
+        let numbers: Vec<String> =
+            places.iter().map(|at| self.places[*at].number.to_string()).collect();
+        format!("{} {}", if numbers.len() == 1 { "cell" } else { "cells" }, numbers.join(", "))
+    }
+
+    /// The line about the stale values and the retired definitions that a cell uses.
+    pub(super) fn stale_line(
+        &self,
+        id: &CellId,
+        reached: &[Reached],
+        variables: &Variables,
+    ) -> Option<String> {
+        let at = self.index(id)?;
+        let (mut clauses, mut undefined) = (vec![], BTreeSet::new());
+        let (mut stale, mut causes) = (vec![], BTreeSet::new());
+        for name in &self.places[at].reads {
+            let own = self.causes(name);
+            let binder = self
+                .binder(name)
+                .filter(|it| *it != at && self.places[*it].makes.contains_key(name));
+            if let Some((binder, source)) = self.displaced(id, name) {
+                let actual = if binder == at {
+                    "an earlier run of this cell".to_owned()
+                } else {
+                    self.cells(&[binder].into())
+                };
+                clauses.push(format!(
+                    "`{name}` comes from {actual}, not from {}",
+                    self.cells(&[source].into())
+                ));
+            } else if binder.is_none()
+                && variables.contains_key(name)
+                && self.values.contains_key(name)
+            {
+                undefined.insert(name.clone());
+            } else if !own.is_empty() {
+                stale.push(name);
+                causes.extend(own);
+            }
+        }
+        if !stale.is_empty() {
+            causes.retain(|cause| !stale.contains(&cause));
+            let origin = match causes.len() {
+                0 => "by an earlier version of a cell".to_owned(),
+                1 => format!("with an outdated {}", quoted(&causes)),
+                _ => format!("with outdated versions of {}", quoted(&causes)),
+            };
+            let verb = if stale.len() == 1 { "was" } else { "were" };
+            clauses.insert(0, format!("{} {verb} made {origin}", quoted(stale)));
+        }
+        for old in reached.iter().filter(|it| self.retired.contains_key(&it.unit.digest)) {
+            let name = &old.unit.name;
+            match old.kept_for {
+                Some(cell) => {
+                    clauses.push(format!("cell {cell} needs the old `{name}` until you correct it"))
+                }
+                None => undefined.extend([name.clone()]),
+            }
+        }
+        if !undefined.is_empty() {
+            clauses.push(format!("no cell defines {} any more", quoted(&undefined)));
+        }
+        if clauses.is_empty() {
+            return None;
+        }
+        let mut cells = self.remedy([at].into(), variables);
+        cells.remove(&at);
+        if !cells.is_empty() {
+            clauses.push(format!("run {} again, and then this one", self.cells(&cells)));
+        }
+        Some(format!("{STALE}{}\n", clauses.join("; ")))
+    }
+}
+
+impl SessionState {
+    /// The names of the stale variables.
+    pub fn stale_variables(&self) -> BTreeSet<String> {
+        self.variables.keys().filter(|name| self.notebook.is_stale(name)).cloned().collect()
+    }
+
+    /// The advice that makes these stale variables fresh.
+    pub fn refresh<'a>(&self, names: impl IntoIterator<Item = &'a String>) -> String {
+        let notebook = &self.notebook;
+        let makers = names.into_iter().flat_map(|name| {
+            let binder =
+                notebook.binder(name).filter(|at| notebook.places[*at].makes.contains_key(name));
+            let changes = move |at: &usize| {
+                notebook.places[*at].makes.contains_key(name)
+                    && !notebook.places[*at].binds.contains(name)
+            };
+            let changers = binder
+                .into_iter()
+                .flat_map(move |at| (at + 1..notebook.places.len()).filter(changes));
+            binder.into_iter().chain(changers)
+        });
+        match notebook.remedy(makers.collect(), &self.variables) {
+            cells if cells.is_empty() => "its cell no longer defines it".to_owned(),
+            cells => format!("run {} again", notebook.cells(&cells)),
+        }
+    }
+
+    /// The notice about the variables that are stale now, and were not `before`.
+    pub(super) fn newly_stale(&self, before: &BTreeSet<String>) -> Option<String> {
+        let names = &self.stale_variables() - before;
+        let verb = if names.len() == 1 { "is" } else { "are" };
+        (!names.is_empty())
+            .then(|| format!("{} {verb} stale now; {}\n", quoted(&names), self.refresh(&names)))
+    }
+}

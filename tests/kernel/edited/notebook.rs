@@ -1,0 +1,227 @@
+//! A notebook that chance writes and edits. No cell changes the variable of another.
+
+/// The kinds of variables: the letter of their names, and an expression of type `i64` that reads one, called `@`.
+const VARIABLES: [(char, &str); 8] = [
+    ('n', "@"),
+    ('v', "@.iter().sum::<i64>()"),
+    ('r', "*@"),
+    ('c', "@(2)"),
+    ('s', "@.get()"),
+    ('b', "@.area()"),
+    ('p', "@.peek().unwrap().number()"),
+    ('o', "@.first().unwrap().0"),
+];
+
+/// The same for definitions. A `Lexer` and a `Key` are read only through variables.
+const DEFINITIONS: [(char, &str); 4] =
+    [('C', "@"), ('f', "@(3)"), ('m', "@(4)"), ('S', "@::new(5).get()")];
+
+/// What can stand in a cell. `@` is its own name, `#` a number, and `?` an expression. `{x}` is a name with the letter `x`,
+/// and one of the alternatives in `«a¦b»` is chosen.
+const PATTERNS: [(char, &str); 20] = [
+    ('C', "const @: i64 = #;"),
+    ('f', "fn @(x: i64) -> i64 { x * # + ? }"),
+    ('f', "fn @(x: i64) -> i64 { (0..x).map(|it| it + #).sum::<i64>() + ? }"),
+    (
+        'm',
+        "fn @(x: i64) -> i64 { static MEMO: std::sync::OnceLock<i64> = std::sync::OnceLock::new(); x + *MEMO.get_or_init(|| # + ?) }",
+    ),
+    (
+        'S',
+        "struct @ { «¦pad: [u8; 9], ¦pad: String, »v: «i64¦i32» } impl Default for @ { fn default() -> Self { Self { «¦pad: [0; 9], ¦pad: word(), »v: 0 } } } impl @ { fn new(v: i64) -> Self { Self { v: (v + #) as _, ..Default::default() } } fn get(&self) -> i64 { self.v as i64 + ? } } impl Shape for @ { fn area(&self) -> i64 { self.v as i64 * # } }",
+    ),
+    (
+        'L',
+        "struct @(i64); impl Iterator for @ { type Item = «i64¦Box<i64>¦i32»; fn next(&mut self) -> Option<Self::Item> { self.0 += #; Some(«self.0¦Box::new(self.0)¦self.0 as i32») } }",
+    ),
+    (
+        'K',
+        "#[derive(PartialEq, Eq)] struct @(i64); impl PartialOrd for @ { fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> { Some(self.cmp(other)) } } impl Ord for @ { fn cmp(&self, other: &Self) -> std::cmp::Ordering { «self.0.cmp(&other.0)¦other.0.cmp(&self.0)» } }",
+    ),
+    ('n', "let @: i64 = #;"),
+    ('n', "let @: i64 = ? + #;"),
+    ('n', "let @: i64 = (? + ?) % 1000;"),
+    ('v', "let @: Vec<i64> = vec![#, ?];"),
+    ('v', "let mut @: Vec<i64> = vec![#]; «@.push(#);¦for n in 0..# { @.push(n); }¦»"),
+    ('r', "let @ = &{v}[0];"),
+    ('c', "let @ = |x: i64| x * # + {n};"),
+    ('c', "let @ = move |x: i64| {f}(x) + #;"),
+    ('c', "let @: Box<dyn Fn(i64) -> i64> = Box::new(|x| {m}(x) + #);"),
+    ('s', "let @ = {S}::new(?);"),
+    ('b', "let @: Box<dyn Shape> = Box::new({S}::new(#));"),
+    ('p', "let mut @ = {L}(#).peekable();"),
+    ('o', "let @: std::collections::BTreeSet<_> = [#, #, 0].map({K}).into();"),
+];
+
+/// The first cell, which is never edited.
+const PRELUDE: &str = "trait Shape { fn area(&self) -> i64; } fn word() -> String { \"word\".to_owned() } \
+    trait Number { fn number(&self) -> i64; } impl Number for i64 { fn number(&self) -> i64 { *self } } \
+    impl Number for i32 { fn number(&self) -> i64 { i64::from(*self) + 100 } }";
+
+/// A definition, the statements that bind one variable, or the line that prints.
+#[derive(Clone)]
+struct Part {
+    pattern: &'static str,
+    name: String,
+    uses: Vec<String>,
+    text: String,
+}
+
+impl Part {
+    fn is_definition(&self) -> bool {
+        !self.text.starts_with("let ") && !self.text.starts_with("print")
+    }
+}
+
+#[derive(Clone)]
+pub struct Cell {
+    pub id: String,
+    parts: Vec<Part>,
+}
+
+impl Cell {
+    pub fn text(&self) -> String {
+        self.parts.iter().map(|part| format!("{}\n", part.text)).collect()
+    }
+}
+
+pub struct Notebook {
+    state: u64,
+    definitions: usize,
+    pub cells: Vec<Cell>,
+}
+
+impl Notebook {
+    pub fn new(seed: u64, cells: usize) -> Self {
+        let prelude =
+            Part { pattern: "", name: String::new(), uses: vec![], text: PRELUDE.to_owned() };
+        let first = Cell { id: "prelude".to_owned(), parts: vec![prelude] };
+        let mut notebook = Self { state: seed, definitions: 0, cells: vec![first] };
+        for at in 1..=cells {
+            notebook.cells.push(Cell { id: format!("cell-{at}"), parts: vec![] });
+            for _ in 0..2 + notebook.below(2) {
+                notebook.add(at);
+            }
+        }
+        notebook
+    }
+
+    /// A number below `bound`, by SplitMix64.
+    pub fn below(&mut self, bound: usize) -> usize {
+        self.state = self.state.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mixed = (self.state ^ (self.state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        ((mixed ^ (mixed >> 31)) % bound as u64) as usize
+    }
+
+    /// The names that the part `nth` of the cell `at` can use.
+    fn visible(&self, at: usize, nth: usize) -> Vec<String> {
+        let above = self.cells[..at].iter().flat_map(|cell| &cell.parts);
+        above.chain(&self.cells[at].parts[..nth]).map(|part| part.name.clone()).collect()
+    }
+
+    /// Fills a pattern with names from `visible`; `None` if there are none of a kind that it needs.
+    fn fill(&mut self, pattern: &'static str, name: String, visible: &[String]) -> Option<Part> {
+        let mut part = Part { pattern, text: pattern.replace("#[", "\0"), name, uses: vec![] };
+        let kinds = if part.is_definition() {
+            &DEFINITIONS[..]
+        } else {
+            &[&VARIABLES[..], &DEFINITIONS].concat()
+        };
+        part.text = part.text.replace('@', &part.name);
+        let choice = self.below(6);
+        while let Some((before, rest)) = part.text.split_once('«') {
+            let (inside, after) = rest.split_once('»')?;
+            let alternatives: Vec<&str> = inside.split('¦').collect();
+            part.text = format!("{before}{}{after}", alternatives[choice % alternatives.len()]);
+        }
+        for letter in "vnfmSLK".chars().filter(|letter| pattern.contains(&format!("{{{letter}}}")))
+        {
+            let names: Vec<&String> = visible.iter().filter(|it| it.starts_with(letter)).collect();
+            let name = *names.get(self.below(names.len().max(1)))?;
+            part.text = part.text.replace(&format!("{{{letter}}}"), name);
+            part.uses.push(name.clone());
+        }
+        let reading = |name: &String| {
+            Some((name.clone(), kinds.iter().find(|(letter, _)| name.starts_with(*letter))?.1))
+        };
+        let readable: Vec<_> = visible.iter().filter_map(reading).collect();
+        while part.text.contains('?') {
+            let read = readable.get(self.below(readable.len().max(1)));
+            part.text = part.text.replacen(
+                '?',
+                &read.map_or("#".to_owned(), |(name, how)| how.replace('@', name)),
+                1,
+            );
+            part.uses.extend(read.map(|(name, _)| name.clone()));
+        }
+        while part.text.contains('#') {
+            part.text = part.text.replacen('#', &(1 + self.below(9)).to_string(), 1);
+        }
+        part.text = part.text.replace('\0', "#[");
+        Some(part)
+    }
+
+    /// Adds a part to a cell, and gives it a new last line.
+    fn add(&mut self, at: usize) {
+        self.cells[at].parts.pop();
+        let visible = self.visible(at, self.cells[at].parts.len());
+        let part = loop {
+            let (letter, pattern) = PATTERNS[self.below(PATTERNS.len())];
+            self.definitions += 1;
+            // Variables have few names, so that cells bind each other's again.
+            let number = if pattern.starts_with("let ") { self.below(3) } else { self.definitions };
+            if let Some(part) = self.fill(pattern, format!("{letter}{number}"), &visible) {
+                break part;
+            }
+        };
+        self.cells[at].parts.push(part);
+        let visible = self.visible(at, self.cells[at].parts.len());
+        let last = self.fill("println!(\"{} {} {}\", ?, ?, ?);", String::new(), &visible);
+        self.cells[at].parts.extend(last);
+    }
+
+    /// Writes one part of a cell anew, adds one, or removes one.
+    pub fn edit(&mut self, at: usize) {
+        let nth = self.below(self.cells[at].parts.len());
+        match self.below(6) {
+            0 => self.add(at),
+            1 if nth + 1 < self.cells[at].parts.len() => drop(self.cells[at].parts.remove(nth)),
+            _ => self.rewrite(at, nth),
+        }
+        self.repair(at);
+    }
+
+    /// Writes a part anew with the same name, or removes it if that is not possible.
+    fn rewrite(&mut self, at: usize, nth: usize) {
+        let Part { pattern, name, .. } = self.cells[at].parts[nth].clone();
+        let part = self.fill(pattern, name, &self.visible(at, nth));
+        self.cells[at].parts.splice(nth..=nth, part);
+    }
+
+    /// The first part of a cell that uses a name which nothing above it defines.
+    pub fn broken(&self, at: usize) -> Option<usize> {
+        let parts = &self.cells[at].parts;
+        (0..parts.len())
+            .find(|nth| parts[*nth].uses.iter().any(|it| !self.visible(at, *nth).contains(it)))
+    }
+
+    pub fn repair(&mut self, at: usize) {
+        while let Some(nth) = self.broken(at) {
+            self.rewrite(at, nth);
+        }
+    }
+
+    /// The cells up to `at` as the contents of a module, whose `main` prints a `|` and then what the cell `at` prints.
+    pub fn program(&self, at: usize) -> String {
+        let (mut definitions, mut statements) = (String::new(), String::new());
+        for (nth, cell) in self.cells[..=at].iter().enumerate() {
+            statements += if nth == at { "print!(\"|\");" } else { "" };
+            for part in &cell.parts {
+                *(if part.is_definition() { &mut definitions } else { &mut statements }) +=
+                    &part.text;
+            }
+        }
+        format!("{definitions} pub fn main() {{ {statements} }}")
+    }
+}
