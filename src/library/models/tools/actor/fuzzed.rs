@@ -23,9 +23,6 @@ const FLOOD_STEPS: usize = 100;
 /// The most steps of a run without progress that are replayed.
 const REPLAYED: usize = 20_000;
 
-/// The steps of all simulated runs together, up to which short runs are repeated: with walks after them, and without.
-const SIMULATED: (u64, u64) = (500_000, 800_000);
-
 /// The number of steps that may be replayed to shorten a run that breaks a promise of safety.
 const EFFORT: usize = 20_000;
 
@@ -48,8 +45,7 @@ pub struct Fuzzed {
 impl Fuzzed {
     pub(super) fn of<O: Service>(design: &Arc<Design>, seed: u64) -> Self {
         let (fuzzer, simulation) = (design.fuzzer.clone().seed(seed), Simulation::<O>::of(design));
-        let budget = if design.can_walk() { SIMULATED.0 } else { SIMULATED.1 };
-        let tested = fuzzer.test(&design.roles.sizes(), &simulation, budget);
+        let tested = fuzzer.test(&design.roles.sizes(), &simulation);
         let call = |number: usize, random: &mut Rng| Value::new(O::next(number, 0.4, 1, random));
         let walks = Walks { design, call: &call, crashes: true, shortens: true };
         Self::completed(tested, &|schedule| simulation.steps(schedule), &walks, seed)

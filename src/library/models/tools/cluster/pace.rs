@@ -85,9 +85,18 @@ impl Timers {
         known
     }
 
-    /// Draws the pace of a run. Most runs have as many elections as they can, but a node may also count the ticks of a
-    /// short timer, so the paces differ.
+    /// Draws the pace of a run. A fine pace is cheap, but a node may count the ticks of a short timer, so the paces differ.
     pub fn pace(&self, random: &mut Rng) -> Pace {
+        self.pace_from(0, random)
+    }
+
+    /// The coarsest of these paces, for an adversary that needs a long series of elections.
+    pub fn long_pace(&self, random: &mut Rng) -> Pace {
+        self.pace_from(3, random)
+    }
+
+    /// Draws one of four paces, from the one with the index `finest` on.
+    fn pace_from(&self, finest: usize, random: &mut Rng) -> Pace {
         let Some((_, longest)) = self.range else {
             return match self.reads_clock && random.below(2) == 0 {
                 true => Pace::of(log_uniform(0.1, 1_000.0, random)),
@@ -99,7 +108,7 @@ impl Timers {
         let unit = if self.reads_clock && random.below(64) == 0 {
             coarse * log_uniform(1.0, STRETCH, random)
         } else if fine <= coarse {
-            [fine, fine, (fine * coarse).sqrt(), coarse][random.below(4)]
+            [fine, fine, (fine * coarse).sqrt(), coarse][finest + random.below(4 - finest)]
         } else {
             // Runs in which the longest timer fires are costly, and rarer in proportion.
             let long = fine.min(STRETCH * coarse);

@@ -88,19 +88,13 @@ impl Fuzzer {
         nodes: usize,
         replica: impl Fn(usize) -> R + Sync,
     ) -> ReplicaCheck {
-        self.test(&[nodes], &Replicated(&replica), BUDGET).check
+        self.test(&[nodes], &Replicated(&replica)).check
     }
 
-    /// Tests a protocol whose roles have these numbers of nodes. Short runs are repeated until they have taken `budget`
-    /// steps.
+    /// Tests a protocol whose roles have these numbers of nodes.
     #[track_caller]
     #[inline(never)]
-    pub(crate) fn test<O: Workload>(
-        &self,
-        roles: &[usize],
-        protocol: &dyn Protocol<O>,
-        budget: u64,
-    ) -> Tested {
+    pub(crate) fn test<O: Workload>(&self, roles: &[usize], protocol: &dyn Protocol<O>) -> Tested {
         self.consistency.must_apply::<O>();
         let nodes: usize = roles.iter().sum();
         assert!(
@@ -117,8 +111,7 @@ impl Fuzzer {
             let patience = abilities.patience(scenario.pace());
             self.judged(protocol, trial, scenario.dropping_orphans(drops_orphans), patience)
         };
-        let Search { tried, cases, undecided, seen, successes, .. } =
-            Search::of(self, &run, budget);
+        let Search { tried, cases, undecided, seen, successes, .. } = Search::of(self, &run);
         let shown = |at: u64| cases[at as usize].report(self, protocol);
         let (mistakes, shown) = replicate(cases.len(), shown).into_iter().unzip();
         let (never, runs) = (successes.missing(), tried.iter().map(|it| it.runs).sum::<usize>());
@@ -211,14 +204,14 @@ struct Search {
 }
 
 impl Search {
-    fn of(fuzzer: &Fuzzer, run: Run, budget: u64) -> Self {
+    fn of(fuzzer: &Fuzzer, run: Run) -> Self {
         let mut search = Self::default();
         for trial in Trial::ALL {
             let (planned, more) = trial.runs(fuzzer);
             let mut tried = Tried { trial, runs: 0, wrong: 0 };
             let mut goes_on = search.batch(&mut tried, 0..planned, run);
             while goes_on && search.is_promising() {
-                let has_time = trial == Trial::Everything && more > 0 && search.steps < budget;
+                let has_time = trial == Trial::Everything && more > 0 && search.steps < BUDGET;
                 let all = planned + more + if has_time { FURTHER } else { 0 };
                 if tried.runs >= all {
                     break;

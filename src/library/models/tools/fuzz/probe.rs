@@ -65,9 +65,10 @@ impl Abilities {
         Self { indexes, conditional, needs_requests, owes: protocol.owes(), timers, only_pace }
     }
 
-    /// Draws the pace of a run.
-    pub fn pace(&self, random: &mut Rng) -> Pace {
-        self.only_pace.unwrap_or_else(|| self.timers.pace(random))
+    /// Draws the pace of a run, which may have to be long.
+    pub fn pace(&self, is_long: bool, random: &mut Rng) -> Pace {
+        let draw = if is_long { Timers::long_pace } else { Timers::pace };
+        self.only_pace.unwrap_or_else(|| draw(&self.timers, random))
     }
 
     /// The milliseconds that the protocol gets to make progress in a run at this pace, before its lack is reported.

@@ -133,8 +133,10 @@ impl Trial {
         if !fuzzer.allows(FaultKind::ClockDrift) {
             scenario = (0..nodes).fold(scenario, |it, node| it.clock(node, 0.0, 0.0));
         }
-        scenario =
-            fuzzer.fitted(scenario, abilities.pace(&mut Rng::new(seed, self as u64, "pace")));
+        // Where nodes act only on requests, the adversary need not wait for their timers.
+        let is_long = self == Self::Aimed && !abilities.needs_requests;
+        let pace = abilities.pace(is_long, &mut Rng::new(seed, self as u64, "pace"));
+        scenario = fuzzer.fitted(scenario, pace);
         // A protocol's own promises are judged at the end of the run, so the minority stays down.
         if self == Self::Minority && abilities.owes {
             scenario = scenario.restarting(false);
