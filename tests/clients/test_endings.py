@@ -146,6 +146,15 @@ class Deletions(Kernel):
         self.run_cell("fn one() -> u32 { 1 }", cellId="a", deletedCells=["a"])
         self.assertEqual(self.run_cell("one()", cellId="b", deletedCells=["a"]), "1")
 
+    def test_run_all_settles_the_order_although_a_deletion_was_not_reported(self):
+        for name, code in [("deleted", "let x = 1;"), ("reader", "x"), ("new", "let x = 2;")]:
+            self.run_cell(code, cellId=name)
+        self.assertIn("stale: `x` comes from cell 3, not from cell 1", self.run_cell("x", cellId="reader"))
+        slow = "let x = 2; std::thread::sleep(std::time::Duration::from_millis(300));"
+        self.client.shell_channel.send(self.client.session.msg("execute_request", {"code": slow}, metadata={"cellId": "new"}))
+        for _ in range(2):
+            self.assertEqual(self.run_cell("x", cellId="reader"), "2")
+
     def test_ids_that_are_no_text_count_as_none(self):
         self.run_cell("let x = 1;", cellId=7, deletedCells="a")
         self.run_cell("let y = 1;", cellId=7, deletedCells=[None])

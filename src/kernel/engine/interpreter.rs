@@ -367,6 +367,9 @@ impl Interpreter for Rust {
             self.ended_early(parts, cell, error);
             io.cell_id().inspect(|id| self.session.notebook.failed(id, cell.number));
         }
+        if io.upcoming().is_empty() {
+            self.session.notebook.last_alone = cell.number;
+        }
         let interrupted = self.stopper.cell_ends();
         self.types.update(&self.session, self.started.as_ref().map(|started| &started.compiler));
         let ended = ended.map_err(|error| if interrupted { as_interrupted(error) } else { error });

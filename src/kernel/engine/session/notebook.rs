@@ -24,6 +24,8 @@ use std::sync::Arc;
 pub struct Notebook {
     /// The cell that is being compiled, if it has an id.
     pub running: Option<CellId>,
+    /// The latest run behind which no other was waiting. *Run All* sends all cells at once, in their order.
+    pub last_alone: CellNumber,
     /// The cells that have compiled, from top to bottom.
     places: Vec<Arc<Place>>,
     /// How each variable and each static that can change got its value.
@@ -44,8 +46,11 @@ struct Place {
     id: CellId,
     /// The number beside the cell.
     number: CellNumber,
-    /// The run of that text.
+    /// The run of that text, and the first run of the cell.
     compiled: CellNumber,
+    first: CellNumber,
+    /// The cell whose text this one has taken over.
+    origin: Option<CellId>,
     units: BTreeSet<Digest>,
     /// For each variable that the text binds or changes, the digest of the statements that do so.
     makes: BTreeMap<String, Digest>,
@@ -75,10 +80,6 @@ struct Ending {
 impl Notebook {
     fn index(&self, id: &CellId) -> Option<usize> {
         self.places.iter().position(|place| place.id == *id)
-    }
-
-    fn place(&self, id: &CellId) -> Option<&Place> {
-        self.index(id).map(|at| &*self.places[at])
     }
 
     /// Whether any cell has had an id, or has one now.

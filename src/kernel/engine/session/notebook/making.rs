@@ -146,6 +146,8 @@ impl Compiled<'_> {
             id: id.clone(),
             number: self.number,
             compiled: self.number,
+            first: self.number,
+            origin: None,
             units: self.units.iter().copied().chain(own.iter().map(Reached::instance)).collect(),
             makes: slices.iter().map(|(name, slice)| (name.clone(), text(slice))).collect(),
             binds: BTreeSet::new(),
@@ -222,7 +224,7 @@ impl Compiled<'_> {
 
 impl Notebook {
     /// Gives a cell its new text, whose definitions have the digests `units`. Returns whether that is an edit.
-    fn put(&mut self, mut place: Place, units: &BTreeSet<Digest>) -> bool {
+    fn put(&mut self, place: Place, units: &BTreeSet<Digest>) -> bool {
         self.retired.retain(|unit, _| !place.units.contains(unit));
         self.settled.retain(|name, (by, _)| *by != place.id || place.reads.contains(name));
         let Some(at) = self.index(&place.id) else {
@@ -234,7 +236,6 @@ impl Notebook {
         let is_edit = old.makes != place.makes
             || old.units.len() != place.units.len()
             || !old.units.is_superset(units);
-        place.binds.clone_from(&old.binds);
         let old = self.replace(at, place);
         self.retire(&old);
         is_edit

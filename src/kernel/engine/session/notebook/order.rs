@@ -2,7 +2,17 @@
 //! read show otherwise.
 
 use super::{Notebook, Place};
+use pillars_jupyter::CellId;
 use std::sync::Arc;
+
+impl Place {
+    /// Whether it defines something, and the other cell has all of that in the same words.
+    fn is_part_of(&self, other: &Self) -> bool {
+        let has_all = self.units.is_subset(&other.units)
+            && self.makes.iter().all(|(name, text)| other.makes.get(name) == Some(text));
+        has_all && !(self.units.is_empty() && self.makes.is_empty())
+    }
+}
 
 impl Notebook {
     /// The cell from which the cell at `at` would get this name in a run from top to bottom.
@@ -16,35 +26,56 @@ impl Notebook {
     }
 
     /// Adds a cell that runs for the first time: at the end, but above any cell that would bind its inputs again.
-    pub(super) fn insert(&mut self, place: Place) {
+    pub(super) fn insert(&mut self, mut place: Place) {
         let rebinds = |name: &String| {
             let below = self.binder(name)? + 1;
             Some(below + self.places[below..].iter().position(|it| it.binds.contains(name))?)
         };
-        let at = place.reads.iter().filter_map(rebinds).min().unwrap_or(self.places.len());
+        let mut at = place.reads.iter().filter_map(rebinds).min().unwrap_or(self.places.len());
+        // A cell that is split, or cut and pasted, may get a new id without a word about the old one.
+        if let Some(whole) = self.places.iter().rposition(|it| place.is_part_of(it)) {
+            let old = Arc::make_mut(&mut self.places[whole]);
+            old.units.retain(|unit| !place.units.contains(unit));
+            old.makes.retain(|name, _| !place.makes.contains_key(name));
+            old.binds.retain(|name| !place.makes.contains_key(name));
+            place.origin = Some(old.id.clone());
+            let is_sibling = |it: &&Arc<Place>| it.origin == place.origin;
+            at = whole + 1 + self.places[whole + 1..].iter().take_while(is_sibling).count();
+        }
         let id = place.id.clone();
         self.places.insert(at, Arc::new(place));
-        self.follow_reads(&id, &|_| true);
+        self.follow_reads(&id, &|_, _, _| true);
     }
 
     /// Replaces the text of the cell at `at`, and returns the old one.
-    pub(super) fn replace(&mut self, at: usize, place: Place) -> Arc<Place> {
-        let id = place.id.clone();
-        let old = std::mem::replace(&mut self.places[at], Arc::new(place));
-        // If all cells above have run since, this is a run from top to bottom, in which a cell gets the values that it should.
-        let is_from_top = self.places[..at].iter().all(|above| above.number > old.number);
-        self.follow_reads(&id, &|has_source| is_from_top || !has_source);
+    pub(super) fn replace(&mut self, at: usize, mut place: Place) -> Arc<Place> {
+        let (id, old) = (place.id.clone(), self.places[at].clone());
+        (place.binds, place.first, place.origin) =
+            (old.binds.clone(), old.first, old.origin.clone());
+        let (has_top_run, last_alone) = (self.places[0].number > old.number, self.last_alone);
+        self.places[at] = Arc::new(place);
+        self.follow_reads(&id, &|name, binder, has_source| {
+            // In a run from top to bottom, a cell gets the values that it should.
+            let is_in_order =
+                binder.number > old.number && (has_top_run || binder.number > last_alone);
+            let is_inserted =
+                !has_source && !old.reads.contains(name) && binder.first > old.compiled;
+            is_in_order || is_inserted
+        });
         old
     }
 
-    /// Moves other cells so that the values which a cell reads come from their sources. `may_move` gets whether the name
-    /// has a source already.
-    fn follow_reads(&mut self, id: &pillars_jupyter::CellId, may_move: &dyn Fn(bool) -> bool) {
+    /// Moves other cells so that the values which a cell reads come from their sources. `may_move` gets a name, the cell
+    /// that has bound it, and whether it has a source.
+    fn follow_reads(&mut self, id: &CellId, may_move: &dyn Fn(&String, &Place, bool) -> bool) {
         let Some(place) = self.index(id).map(|at| self.places[at].clone()) else { return };
         for name in &place.reads {
             let (Some(at), Some(binder)) = (self.index(id), self.binder(name)) else { continue };
             let source = self.source(at, name);
-            if binder == at || source == Some(binder) || !may_move(source.is_some()) {
+            if binder == at
+                || source == Some(binder)
+                || !may_move(name, &self.places[binder], source.is_some())
+            {
                 continue;
             }
             match source.filter(|_| binder < at) {

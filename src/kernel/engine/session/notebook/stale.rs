@@ -31,7 +31,11 @@ impl Notebook {
         let mut causes = BTreeSet::new();
         for making in self.ancestry(name) {
             let is_edited = making.statements.as_ref().is_some_and(|(cell, text)| {
-                self.place(cell).and_then(|it| it.makes.get(&making.name)) != Some(text)
+                let mut cells = self
+                    .places
+                    .iter()
+                    .filter(|it| it.id == *cell || it.origin.as_ref() == Some(cell));
+                cells.all(|it| it.makes.get(&making.name) != Some(text))
             });
             causes.extend(is_edited.then(|| making.name.clone()));
             let retired = making.units.iter().filter(|(unit, _)| self.retired.contains_key(unit));
@@ -45,10 +49,23 @@ impl Notebook {
         !self.causes(name).is_empty()
     }
 
-    /// If a cell gets a value from another cell than in a run from top to bottom: that cell, and the right one.
-    pub(super) fn displaced(&self, id: &CellId, name: &str) -> Option<(usize, usize)> {
-        let (binder, source) = (self.binder(name)?, self.source(self.index(id)?, name)?);
-        (binder != source).then_some((binder, source))
+    /// If a cell gets a value from another cell than in a run from top to bottom, the clause that says so.
+    pub(super) fn displaced(&self, id: &CellId, name: &str) -> Option<String> {
+        let (at, binder) = (self.index(id)?, self.binder(name)?);
+        let actual = match binder == at {
+            true => "an earlier run of this cell".to_owned(),
+            false => self.cells(&[binder].into()),
+        };
+        match self.source(at, name) {
+            Some(source) if source != binder => Some(format!(
+                "`{name}` comes from {actual}, not from {}",
+                self.cells(&[source].into())
+            )),
+            None if binder > at && !is_state(name) => {
+                Some(format!("`{name}` comes from {actual}, which seems to stand below this one"))
+            }
+            _ => None,
+        }
     }
 
     /// The cells that must run, in order, so that the `goals` and they themselves read only fresh values.
@@ -104,16 +121,8 @@ impl Notebook {
             let binder = self
                 .binder(name)
                 .filter(|it| *it != at && self.places[*it].makes.contains_key(name));
-            if let Some((binder, source)) = self.displaced(id, name) {
-                let actual = if binder == at {
-                    "an earlier run of this cell".to_owned()
-                } else {
-                    self.cells(&[binder].into())
-                };
-                clauses.push(format!(
-                    "`{name}` comes from {actual}, not from {}",
-                    self.cells(&[source].into())
-                ));
+            if let Some(clause) = self.displaced(id, name) {
+                clauses.push(clause);
             } else if binder.is_none()
                 && variables.contains_key(name)
                 && self.values.contains_key(name)
