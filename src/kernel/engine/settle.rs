@@ -2,10 +2,11 @@
 //! A number whose type is only the default is computed again from its recipe.
 
 use crate::parse::Form;
-use crate::session::recipes::take_recipes;
+use crate::session::recipes::{defaults, take_recipes};
 use crate::session::{Ended, SessionState};
-use crate::statements::{self, Job, Program};
+use crate::statements::{self, Job, Program, Rejection};
 use crate::step::{Step, free_names};
+use crate::variable::Variable;
 use pillars_jupyter::CellError;
 use std::collections::BTreeSet;
 
@@ -20,20 +21,23 @@ pub struct Plan {
     pub waiting: Option<(String, bool)>,
 }
 
+impl Plan {
+    fn before_cell(program: Program) -> Self {
+        Self { program: Some(program), is_preliminary: true, waiting: None }
+    }
+}
+
 /// Compiles a cell's steps, with the statements that have waited for them.
 pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Plan, CellError> {
-    let preliminary = |steps: &[Step], session: &mut SessionState| {
-        let steps = [steps, &[Step::hint(own)]].concat();
-        let program = statements::compile(job, &steps, session);
-        program.map(|it| Plan { program: Some(it), is_preliminary: true, waiting: None })
-    };
+    let before = (!session.recipes.is_empty()).then(|| session.clone());
     let free = free_names(own);
     let mut steps = take_waiting(session, &free);
     let is_declared = |step: &Step| step.statement.form == Form::Declaration;
     if !steps.is_empty() && !steps.iter().any(is_declared) {
-        match preliminary(&steps, session) {
-            Err(rejection) if rejection.unsettled.is_some() => {}
-            other => return other.map_err(|rejection| rejection.error),
+        match preliminary(job, &steps, own, session) {
+            Ok(program) => return Ok(Plan::before_cell(program)),
+            Err(rejection) if rejection.unsettled.is_some() || rejection.is_mismatch => {}
+            Err(rejection) => return Err(rejection.error),
         }
     }
     discard_outdated(session, own, job);
@@ -66,16 +70,20 @@ pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Pla
             Ok(program) => break Some(program),
             Err(rejection) => rejection,
         };
-        let Some(first) = rejection.unsettled.map(|at| runs[at]) else {
-            let mut other = session.clone();
-            let recipe =
-                take_recipes(&mut other, &free).filter(|_| rejection.is_mismatch && joined == 0);
-            let Some(Ok(mut plan)) = recipe.map(|steps| preliminary(&steps, &mut other)) else {
-                return Err(rejection.error);
-            };
-            plan.program.iter_mut().for_each(|program| program.is_repeated = true);
-            *session = other;
-            return Ok(plan);
+        let first = match (rejection.unsettled, &before) {
+            (Some(at), _) => runs[at],
+            (None, Some(before)) if rejection.is_mismatch => {
+                let mut other = before.clone();
+                match with_other_numbers(job, &running, &mut other) {
+                    Ok(program) => {
+                        *session = other;
+                        return Ok(Plan::before_cell(program));
+                    }
+                    Err(Some(at)) => runs[at],
+                    Err(None) => return Err(rejection.error),
+                }
+            }
+            _ => return Err(rejection.error),
         };
         // While statements that have waited take part, they are the likely cause.
         let first = if runs[0] < joined { runs[0] } else { first };
@@ -99,6 +107,45 @@ pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Pla
     };
     session.waiting.extend(waits.into_iter().map(|at| steps[at].clone()));
     Ok(plan)
+}
+
+/// Compiles `steps` with the types that the `later` steps need.
+fn preliminary(
+    job: Job,
+    steps: &[Step],
+    later: &[Step],
+    session: &mut SessionState,
+) -> Result<Program, Box<Rejection>> {
+    statements::compile(job, &[steps, &[Step::hint(later)]].concat(), session)
+}
+
+/// Compiles the recipes of the numbers that `steps` use, with the types that they need.
+///
+/// # Errors
+/// Other types do not help, or the step with this index would still have an open type.
+fn with_other_numbers(
+    job: Job,
+    steps: &[Step],
+    session: &mut SessionState,
+) -> Result<Program, Option<usize>> {
+    let recipe = take_recipes(session, &free_names(steps)).ok_or(None)?;
+    match preliminary(job, &recipe, steps, session) {
+        Ok(program) => {
+            // Each repetition must replace a default type, so that the repetitions end.
+            let is_settled = |new: &Variable| {
+                let old = session.variables.get(&new.id.name);
+                old.is_some_and(|old| defaults(&new.type_name) < defaults(&old.type_name))
+            };
+            let helps = program.effect.bound.values().any(is_settled);
+            helps.then_some(Program { is_repeated: true, ..program }).ok_or(None)
+        }
+        // A hint is one step, so it does not tell which of its statements has the open type.
+        Err(rejection) if rejection.unsettled.is_some() => {
+            let all = statements::compile(job, &[&recipe, steps].concat(), session);
+            Err(all.err().and_then(|it| it.unsettled?.checked_sub(recipe.len())))
+        }
+        Err(_) => Err(None),
+    }
 }
 
 /// Removes the waiting steps that are connected with these names.

@@ -98,6 +98,14 @@ pub(crate) fn compile(
     }
 }
 
+/// Whether a step's only fault is a literal that is too large for the default type, which a later cell may replace.
+fn outgrows_default(step: &Step, errors: &[Value]) -> bool {
+    let is_too_large = |error: &Value| error["message"] == "literal out of range for `i32`";
+    step.statement.is_pure
+        && !written(&step.chunks).contains("i32")
+        && errors.first().is_some_and(is_too_large)
+}
+
 /// All that the next program is generated from.
 struct Attempt<'a> {
     job: Job<'a>,
@@ -174,8 +182,9 @@ impl<'a> Attempt<'a> {
             if let Some(session) = self.without_obstacle(&reports, &layout) {
                 return Ok(Err(session));
             }
-            let unsettled =
-                reports.iter().find_map(Report::step).filter(|_| plain::is_ambiguous(&errors));
+            let unsettled = reports.iter().find_map(Report::step).filter(|at| {
+                plain::is_ambiguous(&errors) || outgrows_default(&self.steps[*at], &errors)
+            });
             let is_mismatch = MISMATCHES.iter().any(|code| has_code(&errors, code));
             let rejection = first.take().unwrap_or_else(|| {
                 Box::new(Rejection {

@@ -47,7 +47,8 @@ pub struct Id {
 impl Variable {
     /// The type as source code. The never type `!` can only be written through an alias.
     pub fn written_type(&self) -> String {
-        self.type_name.replace("<!>", "<::pillars::cell::Never>")
+        let parts = self.type_name.split("'!'").map(|it| it.replace('!', "::pillars::cell::Never"));
+        parts.collect::<Vec<_>>().join("'!'")
     }
 
     /// Whether later programs must check the statements that made it.
