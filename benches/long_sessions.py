@@ -35,6 +35,18 @@ SESSIONS = {
         "let all = vec![1, {new}u64];",
         "let r{n} = &all[1..]; let c{n} = |x: u64| x + r{n}[0]; c{n}({new})",
     ),
+    "a closure and a reference per cell, of a mutable list": (
+        "let mut all = vec![1, {new}u64];",
+        "let c{n} = |x: usize| x + all.len() + {new}; let r{n} = &all[0];",
+    ),
+    "a closure and a reference per cell, with the same names": (
+        "let mut all = vec![1, {new}u64];",
+        "let c = |x: usize| x + all.len() + {new}; let r = &all[0];",
+    ),
+    "a closure and a reference per cell, from kept ones": (
+        "let all = vec![1, {new}u64]; let rest = &all[1..]; let add = |x: u64| x + all[0];",
+        "let c{n} = |x: u64| add(x) + {new}; let r{n} = &rest[0];",
+    ),
 }
 NUMBERS = itertools.count(time.time_ns() // 1_000_000 % 1_000_000_000)
 

@@ -17,6 +17,8 @@ pub struct Record {
     pub ids: BTreeSet<Id>,
     /// Those of them that are tied.
     pub tied: BTreeSet<Id>,
+    /// Those of them that it only reads, so that it changes neither their types nor what they borrow.
+    pub read: BTreeSet<Id>,
     pub awaits: bool,
     pub with_polars: bool,
 }
@@ -27,6 +29,28 @@ pub struct Group {
     pub records: Vec<Record>,
     pub ids: BTreeSet<Id>,
     pub tied: BTreeSet<Id>,
+}
+
+impl Group {
+    /// The part of the group that decides the types of these variables, and what they borrow.
+    pub fn origins(&self, mut tied: BTreeSet<Id>) -> Self {
+        let shapes = |record: &Record, tied: &BTreeSet<Id>| {
+            record.ids.iter().any(|id| tied.contains(id) && !record.read.contains(id))
+        };
+        let mut count = 0;
+        while count < tied.len() {
+            count = tied.len();
+            for record in self.records.iter().rev() {
+                if shapes(record, &tied) {
+                    tied.extend(record.ids.iter().filter(|id| self.tied.contains(id)).cloned());
+                }
+            }
+        }
+        let records: Vec<Record> =
+            self.records.iter().filter(|record| shapes(record, &tied)).cloned().collect();
+        let ids = records.iter().flat_map(|record| &record.ids).chain(&tied).cloned().collect();
+        Self { records, ids, tied }
+    }
 }
 
 /// The groups, and the values that they keep alive.

@@ -63,6 +63,7 @@ pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Pla
     let declared = waits.iter().flat_map(|at| steps[*at].names());
     declared.filter(|name| !free.contains(*name)).for_each(|name| session.shadow(name));
     let mut plan = Plan::default();
+    let mut early: Vec<(&Step, CellError)> = vec![];
     plan.program = loop {
         let runs: Vec<usize> = (0..steps.len()).filter(|at| !waits.contains(at)).collect();
         let running: Vec<Step> = runs.iter().map(|at| steps[*at].clone()).collect();
@@ -85,19 +86,19 @@ pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Pla
             }
             _ => return Err(rejection.error),
         };
-        // While statements that have waited take part, they are the likely cause.
-        let first = if runs[0] < joined { runs[0] } else { first };
-        let mut bound = BTreeSet::new();
-        for (at, step) in steps.iter().enumerate() {
-            if at == first || !step.statement.uses.is_disjoint(&bound) {
-                // What shows or checks a result must not be put off, nor what its own cell could have settled.
-                let checks = step.is_shown() || step.statement.uses.contains("claim");
-                if checks || first >= joined && !step.is_let() {
-                    return Err(rejection.error);
-                }
-                bound.extend(step.names().cloned());
-                waits.insert(at);
+        // If the statement needs one that has waited, that one is the likely cause.
+        let is_cause = |at: &&usize| **at < joined && dependents(&steps, **at).contains(&first);
+        let first = *runs.iter().find(is_cause).unwrap_or(&first);
+        for at in dependents(&steps, first) {
+            // What shows or checks a result must not be put off, nor output that its own cell could have settled.
+            let step = &steps[at];
+            let checks = step.is_shown() || step.statement.uses.contains("claim");
+            let is_early = first >= joined && !step.is_let();
+            if checks || is_early && !is_silent(step) {
+                return Err(rejection.error);
             }
+            early.extend(is_early.then(|| (step, rejection.error.clone())));
+            waits.insert(at);
         }
         let Some(name) = steps[first].names().next() else { return Err(rejection.error) };
         let message = format!(
@@ -105,8 +106,49 @@ pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Pla
         );
         plan.waiting = Some((message, waits.iter().any(|at| !steps[*at].is_let())));
     };
-    session.waiting.extend(waits.into_iter().map(|at| steps[at].clone()));
+    // Other statements would see too late what such a statement does to a variable that does not wait.
+    let running =
+        (0..steps.len()).filter(|at| !waits.contains(at)).flat_map(|at| steps[at].names());
+    let present: BTreeSet<String> = running.cloned().chain(session.names()).collect();
+    if let Some((_, error)) =
+        early.into_iter().find(|(it, _)| !it.statement.uses.is_disjoint(&present))
+    {
+        return Err(error);
+    }
+    for (at, step) in steps.iter().enumerate() {
+        match waits.contains(&at) {
+            true => session.waiting.push(step.clone()),
+            false => unbind(&mut session.waiting, &step.names().collect()),
+        }
+    }
     Ok(plan)
+}
+
+/// The index `first`, and those of the steps that use its variables, directly or through others.
+fn dependents(steps: &[Step], first: usize) -> Vec<usize> {
+    let mut bound = BTreeSet::new();
+    let depends = |at: &usize| {
+        let depends = *at == first || !steps[*at].statement.uses.is_disjoint(&bound);
+        bound.extend(steps[*at].names().filter(|_| depends).cloned());
+        depends
+    };
+    (first..steps.len()).filter(depends).collect()
+}
+
+/// Whether a step does nothing but change variables.
+fn is_silent(step: &Step) -> bool {
+    let reports = |name: &String| name.contains("print") || name.starts_with("assert");
+    step.statement.is_pure && !step.statement.uses.iter().any(reports)
+}
+
+/// Takes these names, which are bound again, out of the waiting patterns that bind others too, unless a waiting step uses them.
+fn unbind(waiting: &mut [Step], names: &BTreeSet<&String>) {
+    let used: BTreeSet<String> = waiting.iter().flat_map(|it| it.statement.uses.clone()).collect();
+    for step in waiting.iter_mut().filter(|it| it.names().any(|name| !names.contains(name))) {
+        for name in names.iter().filter(|name| !used.contains(**name)) {
+            step.unbind(name);
+        }
+    }
 }
 
 /// Compiles `steps` with the types that the `later` steps need.
@@ -171,6 +213,7 @@ fn take_waiting(session: &mut SessionState, names: &BTreeSet<String>) -> Vec<Ste
 
 /// Discards the waiting steps whose names a cell binds again, or whose inputs it changes.
 fn discard_outdated(session: &mut SessionState, own: &[Step], job: Job) {
+    unbind(&mut session.waiting, &own.iter().flat_map(Step::names).collect());
     let changes = |name: &String| {
         own.iter().any(|step| {
             let may_change = step.statement.form != Form::Report && session.is_changeable(name);

@@ -240,7 +240,10 @@ impl<'a> Attempt<'a> {
             false => "its borrows could not be checked after a cell had failed or a definition had changed".to_owned(),
         };
         let mut session = self.session.clone();
-        session.end_group(&layout.groups[group], &reason, drops);
+        // The check may have only a part of the group.
+        let mut groups = self.session.history.groups.iter();
+        let whole = groups.find(|it| !it.tied.is_disjoint(&layout.groups[group].tied))?;
+        session.end_group(whole, &reason, drops);
         Some(session)
     }
 
@@ -304,9 +307,11 @@ impl<'a> Attempt<'a> {
         }
         let bound = compiled.bound();
         for (name, variable) in bound.iter().filter(|(_, variable)| variable.is_tied()) {
+            // A program with a check is recorded anyway, and the check has shown that nothing points into its frame.
+            let is_on_heap = layout.is_checked && compiled.can_write(&variable.type_name);
             if !variable.holes.is_empty() {
                 self.facts.gone.insert(name.clone(), Gone::Moved);
-            } else if !layout.stays(&facts) {
+            } else if !layout.stays(&facts) && !is_on_heap {
                 self.facts.tied.insert(name.clone());
             }
         }

@@ -79,6 +79,19 @@ impl Step {
         self.statement.binds.iter().map(|binding| &binding.name)
     }
 
+    /// Writes `_` for a name that it binds, unless its pattern is one in which that would not do.
+    pub fn unbind(&mut self, name: &str) {
+        let is_bound = self.is_let() && self.names().any(|it| it == name);
+        if let [Chunk::Own(_, piece)] = &mut self.chunks[..]
+            && is_bound
+            && let Some((text, ready)) =
+                ignoring(name, &piece.text).zip(ignoring(name, &piece.ready))
+        {
+            (piece.text, piece.ready) = (text, ready);
+            self.statement.binds.retain(|binding| binding.name != name);
+        }
+    }
+
     /// Whether it is a `let`.
     pub fn is_let(&self) -> bool {
         matches!(self.statement.form, Form::Let | Form::Declaration)
@@ -88,6 +101,23 @@ impl Step {
     pub fn is_shown(&self) -> bool {
         matches!(self.chunks[..], [Chunk::Shown(..)])
     }
+}
+
+/// A `let` of a tuple or an array with `_` in the place of a name. All else keeps its column.
+fn ignoring(name: &str, statement: &str) -> Option<String> {
+    let pattern = &statement[..statement.find(['=', ':'])?];
+    if pattern.contains(['{', '@', '/']) {
+        return None;
+    }
+    let parts = pattern.split_inclusive(['(', ')', '[', ']', ',']).map(|part| {
+        let binding = part.trim_end_matches([')', ']', ',']).trim();
+        match binding.split_whitespace().next_back() == Some(name) {
+            true => part.replacen(binding, &format!("{:1$}", "_", binding.chars().count()), 1),
+            false => part.to_owned(),
+        }
+    });
+    let changed: String = parts.collect();
+    (changed != pattern).then(|| changed + &statement[pattern.len()..])
 }
 
 /// The text that the user wrote in these chunks.

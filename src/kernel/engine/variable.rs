@@ -21,6 +21,8 @@ pub struct Variable {
     pub holes: Vec<String>,
     /// For the guard of a lock, the calls that would block or panic while it lives.
     pub blocks: Vec<String>,
+    /// Whether a check has shown that nothing borrows it mutably, and every later program has only read it.
+    pub is_only_read: bool,
 }
 
 /// What later programs must know about a variable. One that is not plain is *tied* to the statements that made it.
@@ -77,8 +79,17 @@ impl Variable {
             .filter(|(at, _)| !code[..*at].ends_with(in_word))
             .count();
         let referred = self.type_name.strip_prefix('&').filter(|_| !self.mutable);
-        let called = self.type_name.strip_prefix("{closure(").filter(|_| calls == uses);
+        // A `move` closure that calls it gets a copy, of which the code may demand anything.
+        let is_called = calls == uses && !has_word(code, "move");
+        let called = self.type_name.strip_prefix("{closure(").filter(|_| is_called);
         !may_borrow(referred.or(called).unwrap_or(&self.type_name))
+    }
+
+    /// Whether it is a shared reference or a closure that this code, unless it moves the variable, can only read.
+    pub fn is_frozen_in(&self, code: &str) -> bool {
+        let name = &self.type_name;
+        let is_shared = name.starts_with(['&', '{']) && !name.contains("mut ");
+        self.is_tied() && !self.mutable && is_shared && self.is_sealed_in(code)
     }
 }
 

@@ -3,7 +3,8 @@
 //! A session that is valid as one `main` must print what rustc's program prints. In an arbitrary session cells may be
 //! refused, but none may crash or touch freed memory, which valgrind checks.
 //!
-//! `SEEDS=100..200 cargo test --test generated -- --include-ignored` runs other sessions, and `SEEDS=7` only one. A session
+//! `cargo test --test generated -- --ignored listed` runs 60 valid sessions, of which those in [`DIFFERENCES`] differ.
+//! `SEEDS=100..200 cargo test --test generated -- --ignored` runs other sessions, and `SEEDS=7` only one. A session
 //! that fails is printed in the form that the engine's example `cells` reads. If `PILLARS_HOME` is set, the test uses the
 //! library in that folder.
 
@@ -42,6 +43,17 @@ const GENERATED: [&str; 2] = ["pillars::cell", "__"];
 
 /// Engines that share the work.
 const ENGINES: usize = 2;
+
+/// The valid sessions among the first [`ALL`] that differ from rustc's program: the seed, words from the record of the session,
+/// and the cause. "Limits" in `docs/reference.md` has each cause.
+const DIFFERENCES: [(u64, &str, &str); 3] = [
+    (24, "E0282", "a cell prints a value whose type only a later cell settles"),
+    (40, "the cell had moved them", "a cell fails while it assigns to a partly moved variable"),
+    (43, "drops \"word3!\"", "a shadowed value is dropped before the session ends"),
+];
+
+/// The seeds of the long test of valid sessions.
+const ALL: Range<u64> = 0..60;
 
 /// An engine, and the record of its current session.
 struct Notebook {
@@ -208,14 +220,35 @@ fn check(seeds: &[u64], cells: impl Fn(&mut Notebook, usize) -> Result<(), Strin
     );
 }
 
-#[test]
-fn valid_sessions_print_what_rustc_prints() {
+/// Runs the valid sessions. Exactly those among the [`DIFFERENCES`] must differ, and for the listed cause.
+fn check_valid(usual: Range<u64>) {
     let _turn = set_up("");
-    let seeds = seeds(0..10);
+    let seeds = seeds(usual);
     let sessions = valid::sessions(&seeds);
     let statements: usize = sessions.iter().flat_map(|it| &it.cells).map(Vec::len).sum();
     assert!(statements >= 10 * seeds.len(), "rustc has left only {statements} statements");
-    check(&seeds, |notebook, at| notebook.valid(&sessions[at]));
+    check(&seeds, |notebook, at| {
+        let listed = DIFFERENCES.iter().find(|(seed, ..)| *seed == seeds[at]);
+        match (notebook.valid(&sessions[at]), listed) {
+            (Ok(()), Some(_)) => Err("it no longer differs; remove it from the list".to_owned()),
+            (Err(_), Some((seed, words, cause))) if notebook.record.contains(words) => {
+                println!("seed {seed} differs, because {cause}");
+                Ok(())
+            }
+            (ended, _) => ended,
+        }
+    });
+}
+
+#[test]
+fn valid_sessions_print_what_rustc_prints() {
+    check_valid(0..10);
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn only_the_listed_sessions_differ_from_rustc() {
+    check_valid(ALL);
 }
 
 #[test]

@@ -19,12 +19,23 @@ impl SessionState {
         self.variables.get(&id.name).filter(|variable| variable.id == *id)
     }
 
-    /// The groups that contain a variable with one of these names.
-    pub fn groups_of(&self, names: &BTreeSet<String>) -> Vec<Arc<Group>> {
-        let ids: Vec<&Id> =
-            names.iter().filter_map(|it| Some(&self.variables.get(it)?.id)).collect();
-        let groups = self.history.groups.iter();
-        groups.filter(|group| ids.iter().any(|id| group.ids.contains(id))).cloned().collect()
+    /// What a check needs of the history. The variables that it `reads` and their borrowers cannot come into conflict, so
+    /// their origins suffice. Each of the `others` needs all groups that mention it.
+    pub fn groups_for(&self, reads: &[&Variable], others: &[&Variable]) -> Vec<Arc<Group>> {
+        let part = |group: &Arc<Group>| {
+            if others.iter().any(|it| group.ids.contains(&it.id)) {
+                return Some(group.clone());
+            }
+            let tied = reads.iter().map(|it| &it.id).filter(|id| group.tied.contains(id));
+            let tied: BTreeSet<Id> = tied.cloned().collect();
+            (!tied.is_empty()).then(|| Arc::new(group.origins(tied)))
+        };
+        self.history.groups.iter().filter_map(part).collect()
+    }
+
+    /// How many tied variables may borrow this one.
+    pub fn borrowers(&self, id: &Id) -> usize {
+        self.history.groups.iter().filter(|it| it.ids.contains(id)).map(|it| it.tied.len()).sum()
     }
 
     /// Ends the tied variables of a group. Unless `drops` is set, their values are leaked, because a destructor might read

@@ -37,6 +37,8 @@ pub enum Role {
     Step(usize),
     /// It keeps or probes a variable of the program.
     Keeps(String),
+    /// It borrows an earlier variable while the steps run, so that they can only read it.
+    Guards(String),
     /// It watches an earlier variable while the steps run.
     Watches(String),
     /// It probes an earlier variable after the steps.
@@ -72,7 +74,7 @@ pub fn plain(name: &str) -> &str {
     name.trim_start_matches("r#")
 }
 
-impl Writer<'_> {
+impl<'a> Writer<'a> {
     /// Adds lines.
     pub fn line(&mut self, text: &str) {
         self.out.text.extend([text, "\n"]);
@@ -193,7 +195,7 @@ impl Writer<'_> {
 
     /// Writes the history, after which each variable that the steps use has its name.
     pub fn history(&mut self) {
-        let Self { layout, session, .. } = *self;
+        let Self { layout, session, facts, .. } = *self;
         let mut lines: Vec<_> = vec![];
         for (at, group) in layout.groups.iter().enumerate() {
             lines.extend(
@@ -209,10 +211,26 @@ impl Writer<'_> {
             let text = if is_static { text + &owned(&variable.id.name) } else { text };
             lines.push((variable.id.at, None, vec![Chunk::Generated(text)]));
         }
+        // A variable that is lent out gives its type to its watch as soon as it is bound.
+        for Variable { id: Id { at, name }, .. } in self.watched() {
+            let like = format!("__like_{}", plain(name));
+            let text =
+                format!("let mut {like} = {CELL}::watch(&{name}); ::std::mem::forget({like});");
+            let line = (*at, Some(Role::Watches(name.clone())), vec![Chunk::Generated(text)]);
+            lines.extend(facts.lent_out.contains(name).then_some(line));
+        }
         lines.sort_by_key(|(at, ..)| *at);
         for (_, role, chunks) in lines {
             self.chunks(&role.unwrap_or(Role::History(usize::MAX)), &chunks);
         }
+    }
+
+    /// The earlier variables that must stay usable even if the steps fail.
+    fn watched(&self) -> Vec<&'a Variable> {
+        let Facts { broken, fragile, .. } = self.facts;
+        let mut exposed = self.layout.exposed(self.session);
+        exposed.retain(|it| !broken.contains_key(&it.id.name) && !fragile.contains(&it.id.name));
+        exposed
     }
 
     fn check(&mut self) {
@@ -235,23 +253,34 @@ impl Writer<'_> {
         for hole in layout.used.iter().flat_map(|variable| &variable.holes) {
             self.line(&format!("{hole} = {CELL}::any(); ::std::mem::forget({hole});"));
         }
-        let exposed = layout.exposed(session).into_iter().map(|variable| &variable.id.name);
-        let (fragile, watched): (Vec<&String>, Vec<&String>) = exposed
-            .filter(|name| !facts.broken.contains_key(*name))
-            .partition(|name| facts.fragile.contains(*name));
-        for name in &watched {
-            let text = format!("let {WATCH}{} = {CELL}::watch(&{name});", plain(name));
-            self.line_for(&Role::Watches((*name).clone()), &text);
+        for name in layout.guarded.iter().map(|variable| &variable.id.name) {
+            let text = format!("let __guard_{} = {CELL}::watch(&&{name});", plain(name));
+            self.line_for(&Role::Guards(name.clone()), &text);
+        }
+        let watched = self.watched();
+        for name in watched.iter().map(|variable| &variable.id.name) {
+            let plain = plain(name);
+            // `let _` is no access, but keeps what the variable borrows in use until the watch begins.
+            let text = match facts.lent_out.contains(name) {
+                true => format!(
+                    "__like_{plain} = unsafe {{ ::std::ptr::read({CELL}::unknown()) }}; let {WATCH}{plain} = __like_{plain}; let _ = {name};"
+                ),
+                false => format!("let {WATCH}{plain} = {CELL}::watch(&{name});"),
+            };
+            self.line_for(&Role::Watches(name.clone()), &text);
         }
         self.steps(true);
-        for name in watched {
+        for name in watched.iter().map(|variable| &variable.id.name) {
             self.line_for(
                 &Role::Watches(name.clone()),
                 &format!("::std::mem::drop({WATCH}{});", plain(name)),
             );
         }
-        for name in fragile.into_iter().filter(|name| !layout.own.contains_key(*name)) {
-            self.probe(&Role::Probes(name.clone()), name, "usable");
+        for name in layout.exposed(session).into_iter().map(|variable| &variable.id.name) {
+            let is_fragile = facts.fragile.contains(name) && !facts.broken.contains_key(name);
+            if is_fragile && !layout.own.contains_key(name) {
+                self.probe(&Role::Probes(name.clone()), name, "usable");
+            }
         }
         self.probe_own();
         self.line(&format!("{END}\n}}; }}"));

@@ -28,6 +28,8 @@ pub struct Effect {
     pub steps: Vec<Step>,
     /// Earlier variables that may get a reference.
     lent: Vec<String>,
+    /// The earlier variables that it uses, and whether a guard has shown that it only reads them.
+    used: Vec<(String, bool)>,
     complete: Changes,
     failed: Changes,
 }
@@ -67,33 +69,47 @@ impl Compiled<'_> {
 
     /// The variables that the program keeps. One in code that is never reached has no type.
     pub fn bound(&self) -> Variables {
-        let Self { layout, facts, .. } = self;
-        let typed = layout.kept(facts).into_iter().filter_map(|variable| {
-            let name = &variable.id.name;
-            let type_name = self.type_of(name)?;
-            // A value that can be changed through a reference could never be lent anything once it is plain.
-            let is_shared =
-                type_name.contains(['&', '\'']) && self.session.is_shared_mutably(&type_name);
-            let is_open =
-                variable.mutable && layout.stays(facts) && !facts.holes.contains_key(name);
-            let borrows = is_shared
-                || is_open && may_borrow(&type_name)
-                || facts.tied.contains(name) && may_borrow(&type_name);
-            let is_plain = !borrows
-                && mir_types::can_be_written(&type_name, &|| self.session.definitions.source());
-            let placed = &layout.placed[variable.id.at.1];
-            let blocks = blocked_by(&type_name, &written(&self.steps[placed.step].chunks));
-            let variable = Variable {
-                blocks: placed.takes.map_or(blocks, |old| old.blocks.clone()),
-                cell: placed.takes.map_or(self.cell, |old| old.cell),
-                nature: if is_plain { Nature::Plain } else { Nature::Inferred },
-                holes: facts.holes.get(name).cloned().unwrap_or_default(),
-                type_name,
-                ..variable.clone()
-            };
-            Some((name.clone(), variable))
-        });
-        typed.collect()
+        let mut bound = Variables::new();
+        for variable in self.layout.kept(self.facts).into_iter().rev() {
+            bound.extend(self.typed(variable, &bound).map(|it| (it.id.name.clone(), it)));
+        }
+        bound
+    }
+
+    /// A variable of the program with its type and its nature. `older` has those that are bound before it.
+    fn typed(&self, variable: &Variable, older: &Variables) -> Option<Variable> {
+        let Self { layout, facts, session, .. } = self;
+        let name = &variable.id.name;
+        let type_name = self.type_of(name)?;
+        // A value that can be changed through a reference could never be lent anything once it is plain.
+        let is_shared =
+            type_name.contains(['&', '\'']) && self.session.is_shared_mutably(&type_name);
+        let is_open = variable.mutable && layout.stays(facts) && !facts.holes.contains_key(name);
+        let placed = &layout.placed[variable.id.at.1];
+        let code = written(&self.steps[placed.step].chunks);
+        // It may share a lifetime with a tied variable. If it were plain, neither of them could borrow later.
+        let is_tied = |id: &Id| match session.variable(id) {
+            Some(earlier) => layout.is_tied(earlier) && !earlier.is_sealed_in(&code),
+            None => older.get(&id.name).is_some_and(|it| it.id == *id && it.is_tied()),
+        };
+        let is_linked = placed.uses.iter().any(is_tied) && !facts.holes.contains_key(name);
+        let borrows = is_shared
+            || (is_open || is_linked || facts.tied.contains(name)) && may_borrow(&type_name);
+        let is_plain = !borrows && self.can_write(&type_name);
+        let blocks = blocked_by(&type_name, &code);
+        Some(Variable {
+            blocks: placed.takes.map_or(blocks, |old| old.blocks.clone()),
+            cell: placed.takes.map_or(self.cell, |old| old.cell),
+            nature: if is_plain { Nature::Plain } else { Nature::Inferred },
+            holes: facts.holes.get(name).cloned().unwrap_or_default(),
+            type_name,
+            ..variable.clone()
+        })
+    }
+
+    /// Whether later programs can write this type.
+    pub fn can_write(&self, type_name: &str) -> bool {
+        mir_types::can_be_written(type_name, &|| self.session.definitions.source())
     }
 
     /// The effect of the program, which keeps `bound`.
@@ -101,7 +117,9 @@ impl Compiled<'_> {
         let Self { layout, facts, session, cell, .. } = *self;
         let lent = layout.used.iter().filter(|it| layout.is_tied(it) && !it.is_tied());
         let lent = lent.map(|variable| variable.id.name.clone()).collect();
-        let mut effect = Effect { lent, steps: self.steps.to_vec(), ..Effect::default() };
+        let used = layout.used.iter().map(|it| (it.id.name.clone(), layout.guarded.contains(it)));
+        let used = used.collect();
+        let mut effect = Effect { lent, used, steps: self.steps.to_vec(), ..Effect::default() };
         let (complete, failed) = (&mut effect.complete, &mut effect.failed);
         let broken = |name: &String, made: CellNumber, owner: &str| {
             Ended::Because(format!(
@@ -165,6 +183,7 @@ impl Compiled<'_> {
             (!tied.iter().all(is_sealed)).then_some(Record {
                 at,
                 chunks,
+                read: layout.read.iter().map(|it| it.id.clone()).collect(),
                 ids,
                 tied,
                 awaits,
@@ -209,6 +228,9 @@ impl Effect {
         let changes = if is_complete { &self.complete } else { &self.failed };
         for name in &self.lent {
             session.variables.entry(name.clone()).and_modify(|it| it.nature = Nature::Lent);
+        }
+        for (name, is_guarded) in &self.used {
+            session.variables.entry(name.clone()).and_modify(|it| it.is_only_read = *is_guarded);
         }
         for (name, why, is_assignable) in &changes.ends {
             session.end(name, why.clone());

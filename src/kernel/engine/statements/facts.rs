@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The facts that are known so far. The first three are about earlier variables, the next four about the program's own.
+/// The facts that are known so far. The first five are about earlier variables, the next four about the program's own.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
     /// Variables that leave the store, each before the step with this index.
@@ -12,6 +12,10 @@ pub struct Facts {
     pub broken: BTreeMap<String, String>,
     /// Variables that end if the program fails.
     pub fragile: BTreeSet<String>,
+    /// Tied variables that something borrows mutably when the steps begin, so that their watches cannot borrow them.
+    pub lent_out: BTreeSet<String>,
+    /// Variables that the program may change, or that something borrows mutably.
+    pub changed: BTreeSet<String>,
     /// Variables that borrow, or whose types cannot be written.
     pub tied: BTreeSet<String>,
     /// Variables that cannot be kept.

@@ -3,10 +3,14 @@
 use super::facts::Facts;
 use crate::history::Group;
 use crate::session::SessionState;
-use crate::step::{Step, free_names};
+use crate::step::{Step, free_names, written};
 use crate::variable::{Id, Variable, Variables};
 use std::collections::BTreeSet;
 use std::sync::Arc;
+
+/// With this many borrowers of a variable, a program first tries to do without their history. If it then turns out to change
+/// the variable, that costs a run of the compiler.
+const MANY_BORROWERS: usize = 8;
 
 /// A step, or the line before it that takes an earlier variable and binds it anew.
 pub struct Placed<'a> {
@@ -27,7 +31,11 @@ pub struct Layout<'a> {
     pub borrowed: Vec<&'a Variable>,
     /// The program's own variables that have a name at its end. They have no types yet.
     pub own: Variables,
-    /// The groups of the earlier variables.
+    /// The plain variables for which the check proves that the steps only read them, and that nothing borrows them mutably.
+    pub guarded: Vec<&'a Variable>,
+    /// The variables that the steps only read, and whose other borrowers therefore need no check.
+    pub read: Vec<&'a Variable>,
+    /// The groups of the earlier variables, as far as the check needs them.
     pub groups: Vec<Arc<Group>>,
     /// Whether the steps are checked after the history, and not only compiled.
     pub is_checked: bool,
@@ -39,12 +47,26 @@ impl<'a> Layout<'a> {
         let mut used: Vec<&Variable> =
             free.iter().filter_map(|it| session.variables.get(it)).collect();
         used.sort_by_key(|variable| &variable.id);
-        let groups = session.groups_of(&free);
+        let staying = || used.iter().copied().filter(|it| !facts.taken.contains_key(&it.id.name));
+        let is_guarded = |it: &&Variable| {
+            let is_plain = !it.is_tied() && !it.may_be_lent() && it.holes.is_empty();
+            is_plain
+                && !facts.changed.contains(&it.id.name)
+                && session.borrowers(&it.id) >= MANY_BORROWERS
+        };
+        let guarded: Vec<&Variable> = staying().filter(is_guarded).collect();
+        let code = written(steps.iter().flat_map(|step| &step.chunks));
+        let read: Vec<&Variable> = staying()
+            .filter(|it| it.is_only_read && guarded.contains(it) || it.is_frozen_in(&code))
+            .collect();
+        let others: Vec<&Variable> = used.iter().copied().filter(|it| !read.contains(it)).collect();
+        let groups = session.groups_for(&read, &others);
         // A new variable may borrow an earlier one mutably, and later store a reference in it.
         let may_lend =
             (facts.is_borrowed || !facts.tied.is_empty()) && used.iter().any(|it| it.may_be_lent());
         let is_checked = may_lend
             || !groups.is_empty()
+            || !guarded.is_empty()
             || facts.lends
             || used.iter().any(|it| it.is_tied() || !it.holes.is_empty());
         let mut layout = Self {
@@ -52,6 +74,8 @@ impl<'a> Layout<'a> {
             used,
             borrowed: vec![],
             own: Variables::new(),
+            guarded,
+            read,
             groups,
             is_checked,
         };

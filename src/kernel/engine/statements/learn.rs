@@ -21,6 +21,9 @@ const IMMUTABLE: [&str; 3] = ["E0384", "E0594", "E0596"];
 /// A use after a move.
 const MOVED: &str = "E0382";
 
+/// A use before the first assignment.
+const UNSET: &str = "E0381";
+
 /// One of the compiler's errors, and the lines of the program that it points at.
 pub struct Report<'a> {
     error: &'a Value,
@@ -135,8 +138,12 @@ impl Facts {
                 }
                 _ => probe,
             };
+            let probe = report.roles().find(|role| matches!(role, Role::Guards(_))).or(probe);
             let meets_borrow = probe.is_some_and(is_primary) && CONFLICTS.contains(&report.code);
             match probe {
+                Some(Role::Guards(name)) => {
+                    self.changed.insert(name.clone());
+                }
                 // The probe of another variable has prolonged the borrow.
                 Some(_) if meets_borrow && report.has_label("'static") => {}
                 Some(Role::Keeps(name) | Role::Probes(name)) if meets_borrow => {
@@ -152,7 +159,10 @@ impl Facts {
                 Some(Role::Watches(name)) if report.code != MOVED => {
                     let is_assigned =
                         program.steps.iter().any(|it| it.statement.assigns.contains(name));
-                    if meets_borrow || is_assigned || ESCAPES.contains(&report.code) {
+                    let is_unfit = meets_borrow || report.code == UNSET;
+                    if meets_borrow && !before.lent_out.contains(name) {
+                        self.lent_out.insert(name.clone());
+                    } else if is_unfit || is_assigned || ESCAPES.contains(&report.code) {
                         self.fragile.insert(name.clone());
                     } else {
                         self.broken.insert(name.clone(), report.owner());
@@ -182,7 +192,7 @@ impl Facts {
                 return holes.push(hole);
             }
             (MOVED, _) => Gone::Moved,
-            ("E0381", _) => Gone::Unset,
+            (UNSET, _) => Gone::Unset,
             ("E0423" | "E0425", _) => Gone::Unbound,
             (code, _) if CONFLICTS.contains(&code) && report.has_label("later") => {
                 Gone::Broken(report.owner())
