@@ -39,6 +39,10 @@ SESSIONS = {
         "let mut all = vec![1, {new}u64];",
         "let c{n} = |x: usize| x + all.len() + {new}; let r{n} = &all[0];",
     ),
+    "a closure and a reference per cell, of a list that borrows": (
+        'let text = "a {new}".to_owned(); let mut all: Vec<&str> = text.split(" ").collect();',
+        "let c{n} = |x: usize| x + all.len() + {new}; let r{n} = &all[0];",
+    ),
     "a closure and a reference per cell, with the same names": (
         "let mut all = vec![1, {new}u64];",
         "let c = |x: usize| x + all.len() + {new}; let r = &all[0];",

@@ -21,6 +21,8 @@ const AMBIGUOUS: [&str; 3] = ["E0282", "E0283", "E0284"];
 /// Whether there is an ambiguity among these errors. Before a `?`, a type that cannot be inferred becomes `!`.
 pub fn is_ambiguous(reports: &[Value]) -> bool {
     let is_never = |each: &Value| each["message"].as_str().is_some_and(|text| text.contains("`!"));
+    // A `!` that the user has written where it is not allowed is no such type.
+    let is_never = |each: &Value| is_never(each) && diagnostics::code(each) != "E0658";
     reports.iter().any(|each| AMBIGUOUS.contains(&diagnostics::code(each)) || is_never(each))
 }
 

@@ -63,6 +63,14 @@ impl Variable {
         self.mutable && may_borrow(&self.type_name) && self.holes.is_empty()
     }
 
+    /// Whether code that has only a shared reference to it cannot make it borrow more.
+    pub fn is_safe_to_share(&self) -> bool {
+        const DATA: &str = "std vec Vec string String option Option boxed Box collections VecDeque HashMap HashSet BTreeMap BTreeSet \
+            static str char bool f32 f64 i8 i16 i32 i64 i128 isize u8 u16 u32 u64 u128 usize";
+        let is_data = || words(&self.type_name).iter().all(|word| has_word(DATA, word));
+        self.holes.is_empty() && (!self.is_tied() && !self.may_be_lent() || is_data())
+    }
+
     /// `let x` or `let mut x`.
     pub fn declaration(&self) -> String {
         format!("let {}{}", if self.mutable { "mut " } else { "" }, self.id.name)

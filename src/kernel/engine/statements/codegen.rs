@@ -26,6 +26,7 @@ pub const END: &str = "#[allow(unreachable_code)] Ok::<(), ::pillars::cell::Fail
 pub const WATCH: &str = "__watch_";
 
 const WAIT: &str = "::std::future::pending::<()>().await;";
+const UNDROPPED: &str = "::std::mem::ManuallyDrop";
 const CELL: &str = "::pillars::cell";
 
 /// What a line of a program is for.
@@ -214,8 +215,7 @@ impl<'a> Writer<'a> {
         // A variable that is lent out gives its type to its watch as soon as it is bound.
         for Variable { id: Id { at, name }, .. } in self.watched() {
             let like = format!("__like_{}", plain(name));
-            let text =
-                format!("let mut {like} = {CELL}::watch(&{name}); ::std::mem::forget({like});");
+            let text = format!("let mut {like} = {UNDROPPED}::new({CELL}::watch(&{name}));");
             let line = (*at, Some(Role::Watches(name.clone())), vec![Chunk::Generated(text)]);
             lines.extend(facts.lent_out.contains(name).then_some(line));
         }
@@ -263,7 +263,7 @@ impl<'a> Writer<'a> {
             // `let _` is no access, but keeps what the variable borrows in use until the watch begins.
             let text = match facts.lent_out.contains(name) {
                 true => format!(
-                    "__like_{plain} = unsafe {{ ::std::ptr::read({CELL}::unknown()) }}; let {WATCH}{plain} = __like_{plain}; let _ = {name};"
+                    "__like_{plain} = unsafe {{ ::std::ptr::read({CELL}::unknown()) }}; let {WATCH}{plain} = {UNDROPPED}::into_inner(__like_{plain}); let _ = {name};"
                 ),
                 false => format!("let {WATCH}{plain} = {CELL}::watch(&{name});"),
             };

@@ -31,7 +31,7 @@ pub struct Layout<'a> {
     pub borrowed: Vec<&'a Variable>,
     /// The program's own variables that have a name at its end. They have no types yet.
     pub own: Variables,
-    /// The plain variables for which the check proves that the steps only read them, and that nothing borrows them mutably.
+    /// The variables for which the check proves that the steps only read them, and that nothing borrows them mutably.
     pub guarded: Vec<&'a Variable>,
     /// The variables that the steps only read, and whose other borrowers therefore need no check.
     pub read: Vec<&'a Variable>,
@@ -49,8 +49,7 @@ impl<'a> Layout<'a> {
         used.sort_by_key(|variable| &variable.id);
         let staying = || used.iter().copied().filter(|it| !facts.taken.contains_key(&it.id.name));
         let is_guarded = |it: &&Variable| {
-            let is_plain = !it.is_tied() && !it.may_be_lent() && it.holes.is_empty();
-            is_plain
+            it.is_safe_to_share()
                 && !facts.changed.contains(&it.id.name)
                 && session.borrowers(&it.id) >= MANY_BORROWERS
         };
