@@ -33,20 +33,20 @@ pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Pla
     let free = free_names(own);
     let mut steps = take_waiting(session, &free);
     let is_declared = |step: &Step| step.statement.form == Form::Declaration;
-    if !steps.is_empty() && !steps.iter().any(is_declared) {
-        match preliminary(job, &steps, own, session) {
-            Ok(program) => return Ok(Plan::before_cell(program)),
-            Err(rejection) if rejection.unsettled.is_some() || rejection.is_mismatch => {}
-            Err(rejection) => return Err(rejection.error),
-        }
-    }
-    discard_outdated(session, own, job);
     let assigned = |name: &&String| own.iter().any(|step| step.statement.assigns.contains(*name));
     let vacant = free.iter().filter(assigned).filter_map(|name| session.vacant.get_key_value(name));
     let vacant: Vec<Step> = vacant
         .filter(|(name, _)| steps.iter().all(|it| it.names().all(|it| it != *name)))
         .map(|(name, text)| Step::declaration(name, text))
         .collect();
+    if !steps.is_empty() && !steps.iter().any(is_declared) {
+        match preliminary(job, &steps, &[&vacant, own].concat(), session) {
+            Ok(program) => return Ok(Plan::before_cell(program)),
+            Err(rejection) if rejection.unsettled.is_some() || rejection.is_mismatch => {}
+            Err(rejection) => return Err(rejection.error),
+        }
+    }
+    discard_outdated(session, own, job);
     steps.extend(vacant);
     let joined = steps.len();
     steps.extend_from_slice(own);
@@ -141,10 +141,15 @@ fn is_silent(step: &Step) -> bool {
     step.statement.is_pure && !step.statement.uses.iter().any(reports)
 }
 
-/// Takes these names, which are bound again, out of the waiting patterns that bind others too, unless a waiting step uses them.
+/// Takes these names, which are bound again, out of the waiting patterns, unless a waiting step uses them. A statement that
+/// would then concern no waiting variable stays as it is.
 fn unbind(waiting: &mut [Step], names: &BTreeSet<&String>) {
     let used: BTreeSet<String> = waiting.iter().flat_map(|it| it.statement.uses.clone()).collect();
-    for step in waiting.iter_mut().filter(|it| it.names().any(|name| !names.contains(name))) {
+    let left = waiting.iter().flat_map(Step::names).filter(|name| !names.contains(name));
+    let left: BTreeSet<String> = left.cloned().collect();
+    let matters =
+        |step: &&mut Step| step.names().chain(&step.statement.uses).any(|it| left.contains(it));
+    for step in waiting.iter_mut().filter(matters) {
         for name in names.iter().filter(|name| !used.contains(**name)) {
             step.unbind(name);
         }

@@ -114,6 +114,8 @@ struct Attempt<'a> {
     context: Context,
     needs: Needs,
     facts: Facts,
+    /// How many variables the steps only read. With fewer, the history is longer, and needs another context.
+    reads: usize,
     /// The needs with the usual library, after an ambiguity has led to a try with the [`plain`] one.
     usual_needs: Option<Needs>,
 }
@@ -124,8 +126,7 @@ impl<'a> Attempt<'a> {
         steps: &'a [Step],
         session: &'a SessionState,
     ) -> Result<Self, CellError> {
-        let Job { parts, cell, compiler } = job;
-        let definitions = &session.definitions;
+        let (parts, definitions) = (job.parts, &session.definitions);
         let text = written(steps.iter().flat_map(|step| &step.chunks));
         let mut facts = Facts { awaits: parts.awaits, ..Facts::default() };
         // The compiler does not track what a raw pointer points to.
@@ -134,6 +135,18 @@ impl<'a> Attempt<'a> {
         if definitions.deps.runtime().is_none() {
             facts.tied.extend(parts.closures.iter().cloned());
         }
+        Self::new(job, steps, session, facts)
+    }
+
+    fn new(
+        job: Job<'a>,
+        steps: &'a [Step],
+        session: &'a SessionState,
+        facts: Facts,
+    ) -> Result<Self, CellError> {
+        let Job { parts, cell, compiler } = job;
+        let definitions = &session.definitions;
+        let text = written(steps.iter().flat_map(|step| &step.chunks));
         let layout = Layout::new(steps, session, &facts);
         let mut named: BTreeSet<String> =
             words(&text).into_iter().chain(words_of(&layout.groups)).collect();
@@ -148,7 +161,16 @@ impl<'a> Attempt<'a> {
         let needs = definitions
             .needs(&context.crates, context.with_polars, compiler)
             .map_err(|refused| error_of(refused, cell, session, definitions))?;
-        Ok(Self { job, steps, session, context, needs, facts, usual_needs: None })
+        Ok(Self {
+            job,
+            steps,
+            session,
+            context,
+            needs,
+            facts,
+            reads: layout.read.len(),
+            usual_needs: None,
+        })
     }
 
     /// Compiles until the program fits the facts. The inner `Err` is the session without a group that is in the way.
@@ -158,6 +180,9 @@ impl<'a> Attempt<'a> {
         let mut first: Option<Box<Rejection>> = None;
         loop {
             let layout = Layout::new(self.steps, self.session, &self.facts);
+            if layout.read.len() != self.reads {
+                self = Self::new(self.job, self.steps, self.session, self.facts)?;
+            }
             let text = self.text(&layout, false);
             let source = self.source(&layout, &text);
             let compiled = match compiler.cached(&Source { level: FAST, ..source.clone() }) {

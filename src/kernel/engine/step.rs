@@ -103,9 +103,10 @@ impl Step {
     }
 }
 
-/// A `let` of a tuple or an array with `_` in the place of a name. All else keeps its column.
+/// A `let` with `_` in the place of a name, unless its pattern has fields. All else keeps its column.
 fn ignoring(name: &str, statement: &str) -> Option<String> {
-    let pattern = &statement[..statement.find(['=', ':'])?];
+    let (start, end) = (statement.find("let ")? + "let ".len(), statement.find(['=', ':'])?);
+    let pattern = statement.get(start..end).filter(|_| statement[..start].trim() == "let")?;
     if pattern.contains(['{', '@', '/']) {
         return None;
     }
@@ -117,7 +118,7 @@ fn ignoring(name: &str, statement: &str) -> Option<String> {
         }
     });
     let changed: String = parts.collect();
-    (changed != pattern).then(|| changed + &statement[pattern.len()..])
+    (changed != pattern).then(|| [&statement[..start], &changed, &statement[end..]].concat())
 }
 
 /// The text that the user wrote in these chunks.

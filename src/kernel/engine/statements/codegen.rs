@@ -25,6 +25,9 @@ pub const END: &str = "#[allow(unreachable_code)] Ok::<(), ::pillars::cell::Fail
 /// The prefix of the name that watches a variable.
 pub const WATCH: &str = "__watch_";
 
+/// The prefix of the name that guards a variable.
+pub const GUARD: &str = "__guard_";
+
 const WAIT: &str = "::std::future::pending::<()>().await;";
 const UNDROPPED: &str = "::std::mem::ManuallyDrop";
 const CELL: &str = "::pillars::cell";
@@ -44,6 +47,8 @@ pub enum Role {
     Watches(String),
     /// It probes an earlier variable after the steps.
     Probes(String),
+    /// It asks whether an earlier variable borrows the one that the steps overwrite.
+    Asks(String),
     /// It needs the stand-in of an earlier variable after the steps.
     Leaves(String),
 }
@@ -253,8 +258,9 @@ impl<'a> Writer<'a> {
         for hole in layout.used.iter().flat_map(|variable| &variable.holes) {
             self.line(&format!("{hole} = {CELL}::any(); ::std::mem::forget({hole});"));
         }
+        self.ask_borrowers();
         for name in layout.guarded.iter().map(|variable| &variable.id.name) {
-            let text = format!("let __guard_{} = {CELL}::watch(&&{name});", plain(name));
+            let text = format!("let {GUARD}{} = {CELL}::watch(&&{name});", plain(name));
             self.line_for(&Role::Guards(name.clone()), &text);
         }
         let watched = self.watched();
@@ -287,6 +293,21 @@ impl<'a> Writer<'a> {
         self.out.checked = self.out.count;
         for (name, plain) in tied {
             self.line(&format!("{CELL}::list(\"={name}\", __type_{plain});"));
+        }
+    }
+
+    /// The compiler names only one borrower for each access. So the steps' access is repeated for each possible borrower.
+    fn ask_borrowers(&mut self) {
+        let Some(owner) = self.facts.overwritten.last().filter(|_| self.facts.asks) else { return };
+        let access = match self.session.variables[owner].mutable {
+            true => format!("let _ = &mut {owner};"),
+            false => format!("::std::mem::forget({owner});"),
+        };
+        for name in self.watched().into_iter().map(|variable| &variable.id.name) {
+            if name != owner && self.steps.iter().all(|it| !it.statement.assigns.contains(name)) {
+                let text = format!("if false {{ {access} let _ = {name}; loop {{}} }}");
+                self.line_for(&Role::Asks(name.clone()), &text);
+            }
         }
     }
 

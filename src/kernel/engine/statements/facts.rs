@@ -1,5 +1,5 @@
 //! What only the compiler knows about a cell, such as which variables it moves or borrows. An error at a generated line
-//! tells such a fact, and the program is then generated again. Facts are only added, so the retries end.
+//! tells such a fact, and the program is then generated again. Facts are only added, and each question is asked once, so the retries end.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,6 +24,10 @@ pub struct Facts {
     pub holes: BTreeMap<String, Vec<String>>,
     /// Variables that cannot be probed, because a value with a destructor borrows them mutably.
     pub borrowed_mutably: BTreeSet<String>,
+    /// Earlier variables that the program moves or changes as a whole, although they are borrowed.
+    pub overwritten: Vec<String>,
+    /// Whether the next program asks for all borrowers of the last of these. This is done once for each.
+    pub asks: bool,
     /// Whether a variable is still borrowed at the end.
     pub is_borrowed: bool,
     /// Whether the program may store a reference in an earlier variable.

@@ -49,8 +49,12 @@ impl<'a> Layout<'a> {
         used.sort_by_key(|variable| &variable.id);
         let staying = || used.iter().copied().filter(|it| !facts.taken.contains_key(&it.id.name));
         let is_guarded = |it: &&Variable| {
+            let name = &it.id.name;
+            // A guard would keep in use what the variable borrows.
+            let may_end = facts.broken.contains_key(name) || facts.fragile.contains(name);
             it.is_safe_to_share()
-                && !facts.changed.contains(&it.id.name)
+                && !may_end
+                && !facts.changed.contains(name)
                 && session.borrowers(&it.id) >= MANY_BORROWERS
         };
         let guarded: Vec<&Variable> = staying().filter(is_guarded).collect();

@@ -1,12 +1,12 @@
 //! Learns facts from the compiler's errors at generated lines.
 
-use super::codegen::{Role, Text, WATCH, plain};
+use super::codegen::{GUARD, Role, Text, WATCH, plain};
 use super::facts::{Facts, Gone};
 use super::layout::Layout;
 use crate::diagnostics::code;
 use crate::session::SessionState;
 use crate::step::Step;
-use crate::variable::Variable;
+use crate::variable::{Variable, may_borrow};
 use serde_json::Value;
 
 /// An access that conflicts with a borrow.
@@ -125,6 +125,7 @@ impl Facts {
     /// Learns from the compiler's errors. Returns whether a fact is new, so that a retry may succeed.
     pub fn learn(&mut self, reports: &[Report], program: &Rejected) -> bool {
         let before = self.clone();
+        self.asks = false;
         for report in reports {
             let is_primary =
                 |role: &Role| report.spans.last().is_some_and(|(it, _)| *it == Some(role));
@@ -141,6 +142,14 @@ impl Facts {
             let probe = report.roles().find(|role| matches!(role, Role::Guards(_))).or(probe);
             let meets_borrow = probe.is_some_and(is_primary) && CONFLICTS.contains(&report.code);
             match probe {
+                Some(Role::Asks(name)) => {
+                    let is_own_use = |(role, label): &(Option<&Role>, &str)| {
+                        *role == probe && label.contains("later used")
+                    };
+                    if meets_borrow && report.spans.iter().any(is_own_use) {
+                        self.broken.insert(name.clone(), report.owner());
+                    }
+                }
                 Some(Role::Guards(name)) => {
                     self.changed.insert(name.clone());
                 }
@@ -166,6 +175,7 @@ impl Facts {
                         self.fragile.insert(name.clone());
                     } else {
                         self.broken.insert(name.clone(), report.owner());
+                        self.learn_of_owner(report, program);
                     }
                 }
                 Some(Role::Watches(name) | Role::Probes(name)) => {
@@ -182,6 +192,25 @@ impl Facts {
             }
         }
         *self != before
+    }
+
+    /// Notes an access that ends every borrow of an earlier variable.
+    fn learn_of_owner(&mut self, report: &Report, program: &Rejected) {
+        let name = report.owner();
+        let Some(owner) = program.layout.used.iter().find(|it| it.id.name == name) else { return };
+        let message = report.error["message"].as_str().unwrap_or_default();
+        let is_deep = match report.code {
+            "E0499" | "E0505" => true,
+            "E0502" => message.contains("as mutable because"),
+            // An assignment to a reference leaves what was borrowed through it.
+            "E0506" => !may_borrow(&owner.type_name),
+            _ => false,
+        };
+        let is_shadowed = program.steps.iter().flat_map(Step::names).any(|it| *it == name);
+        if is_deep && !is_shadowed && !self.asks && !self.overwritten.contains(&name) {
+            self.overwritten.push(name);
+            self.asks = true;
+        }
     }
 
     fn learn_of_own(&mut self, name: &String, report: &Report, before: &Self) {
@@ -246,7 +275,9 @@ impl Facts {
         }
         let names =
             |all: Vec<&Variable>| all.into_iter().map(|it| it.id.name.clone()).collect::<Vec<_>>();
-        if layout.is_checked && is_check_passed {
+        if report.has_label(GUARD) {
+            self.changed.extend(names(layout.guarded.clone()));
+        } else if layout.is_checked && is_check_passed {
             // The step stores a reference to a new variable in an earlier one, which therefore cannot stay outside the closure.
             let Some(step) = report.steps().min() else { return };
             let mut tied = layout.borrowed.clone();
