@@ -2,10 +2,11 @@
 //! A number whose type is only the default is computed again from its recipe.
 
 use crate::parse::Form;
-use crate::session::recipes::take_recipes;
+use crate::session::recipes::{defaults, take_recipes};
 use crate::session::{Ended, SessionState};
-use crate::statements::{self, Job, Program};
+use crate::statements::{self, Job, Program, Rejection};
 use crate::step::{Step, free_names};
+use crate::variable::Variable;
 use pillars_jupyter::CellError;
 use std::collections::BTreeSet;
 
@@ -20,29 +21,32 @@ pub struct Plan {
     pub waiting: Option<(String, bool)>,
 }
 
+impl Plan {
+    fn before_cell(program: Program) -> Self {
+        Self { program: Some(program), is_preliminary: true, waiting: None }
+    }
+}
+
 /// Compiles a cell's steps, with the statements that have waited for them.
 pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Plan, CellError> {
-    let preliminary = |steps: &[Step], session: &mut SessionState| {
-        let steps = [steps, &[Step::hint(own)]].concat();
-        let program = statements::compile(job, &steps, session);
-        program.map(|it| Plan { program: Some(it), is_preliminary: true, waiting: None })
-    };
+    let before = (!session.recipes.is_empty()).then(|| session.clone());
     let free = free_names(own);
     let mut steps = take_waiting(session, &free);
     let is_declared = |step: &Step| step.statement.form == Form::Declaration;
-    if !steps.is_empty() && !steps.iter().any(is_declared) {
-        match preliminary(&steps, session) {
-            Err(rejection) if rejection.unsettled.is_some() => {}
-            other => return other.map_err(|rejection| rejection.error),
-        }
-    }
-    discard_outdated(session, own, job);
     let assigned = |name: &&String| own.iter().any(|step| step.statement.assigns.contains(*name));
     let vacant = free.iter().filter(assigned).filter_map(|name| session.vacant.get_key_value(name));
     let vacant: Vec<Step> = vacant
         .filter(|(name, _)| steps.iter().all(|it| it.names().all(|it| it != *name)))
         .map(|(name, text)| Step::declaration(name, text))
         .collect();
+    if !steps.is_empty() && !steps.iter().any(is_declared) {
+        match preliminary(job, &steps, &[&vacant, own].concat(), session) {
+            Ok(program) => return Ok(Plan::before_cell(program)),
+            Err(rejection) if rejection.unsettled.is_some() || rejection.is_mismatch => {}
+            Err(rejection) => return Err(rejection.error),
+        }
+    }
+    discard_outdated(session, own, job);
     steps.extend(vacant);
     let joined = steps.len();
     steps.extend_from_slice(own);
@@ -59,6 +63,7 @@ pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Pla
     let declared = waits.iter().flat_map(|at| steps[*at].names());
     declared.filter(|name| !free.contains(*name)).for_each(|name| session.shadow(name));
     let mut plan = Plan::default();
+    let mut early: Vec<(&Step, CellError)> = vec![];
     plan.program = loop {
         let runs: Vec<usize> = (0..steps.len()).filter(|at| !waits.contains(at)).collect();
         let running: Vec<Step> = runs.iter().map(|at| steps[*at].clone()).collect();
@@ -66,30 +71,34 @@ pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Pla
             Ok(program) => break Some(program),
             Err(rejection) => rejection,
         };
-        let Some(first) = rejection.unsettled.map(|at| runs[at]) else {
-            let mut other = session.clone();
-            let recipe =
-                take_recipes(&mut other, &free).filter(|_| rejection.is_mismatch && joined == 0);
-            let Some(Ok(mut plan)) = recipe.map(|steps| preliminary(&steps, &mut other)) else {
-                return Err(rejection.error);
-            };
-            plan.program.iter_mut().for_each(|program| program.is_repeated = true);
-            *session = other;
-            return Ok(plan);
-        };
-        // While statements that have waited take part, they are the likely cause.
-        let first = if runs[0] < joined { runs[0] } else { first };
-        let mut bound = BTreeSet::new();
-        for (at, step) in steps.iter().enumerate() {
-            if at == first || !step.statement.uses.is_disjoint(&bound) {
-                // What shows or checks a result must not be put off, nor what its own cell could have settled.
-                let checks = step.is_shown() || step.statement.uses.contains("claim");
-                if checks || first >= joined && !step.is_let() {
-                    return Err(rejection.error);
+        let first = match (rejection.unsettled, &before) {
+            (Some(at), _) => runs[at],
+            (None, Some(before)) if rejection.is_mismatch => {
+                let mut other = before.clone();
+                match with_other_numbers(job, &running, &mut other) {
+                    Ok(program) => {
+                        *session = other;
+                        return Ok(Plan::before_cell(program));
+                    }
+                    Err(Some(at)) => runs[at],
+                    Err(None) => return Err(rejection.error),
                 }
-                bound.extend(step.names().cloned());
-                waits.insert(at);
             }
+            _ => return Err(rejection.error),
+        };
+        // If the statement needs one that has waited, that one is the likely cause.
+        let is_cause = |at: &&usize| **at < joined && dependents(&steps, **at).contains(&first);
+        let first = *runs.iter().find(is_cause).unwrap_or(&first);
+        for at in dependents(&steps, first) {
+            // What shows or checks a result must not be put off, nor output that its own cell could have settled.
+            let step = &steps[at];
+            let checks = step.is_shown() || step.statement.uses.contains("claim");
+            let is_early = first >= joined && !step.is_let();
+            if checks || is_early && !is_silent(step) {
+                return Err(rejection.error);
+            }
+            early.extend(is_early.then(|| (step, rejection.error.clone())));
+            waits.insert(at);
         }
         let Some(name) = steps[first].names().next() else { return Err(rejection.error) };
         let message = format!(
@@ -97,8 +106,93 @@ pub fn compile(job: Job, own: &[Step], session: &mut SessionState) -> Result<Pla
         );
         plan.waiting = Some((message, waits.iter().any(|at| !steps[*at].is_let())));
     };
-    session.waiting.extend(waits.into_iter().map(|at| steps[at].clone()));
+    // Other statements would see too late what such a statement does to a variable that does not wait.
+    let running =
+        (0..steps.len()).filter(|at| !waits.contains(at)).flat_map(|at| steps[at].names());
+    let present: BTreeSet<String> = running.cloned().chain(session.names()).collect();
+    if let Some((_, error)) =
+        early.into_iter().find(|(it, _)| !it.statement.uses.is_disjoint(&present))
+    {
+        return Err(error);
+    }
+    for (at, step) in steps.iter().enumerate() {
+        match waits.contains(&at) {
+            true => session.waiting.push(step.clone()),
+            false => unbind(&mut session.waiting, &step.names().collect()),
+        }
+    }
     Ok(plan)
+}
+
+/// The index `first`, and those of the steps that use its variables, directly or through others.
+fn dependents(steps: &[Step], first: usize) -> Vec<usize> {
+    let mut bound = BTreeSet::new();
+    let depends = |at: &usize| {
+        let depends = *at == first || !steps[*at].statement.uses.is_disjoint(&bound);
+        bound.extend(steps[*at].names().filter(|_| depends).cloned());
+        depends
+    };
+    (first..steps.len()).filter(depends).collect()
+}
+
+/// Whether a step does nothing but change variables.
+fn is_silent(step: &Step) -> bool {
+    let reports = |name: &String| name.contains("print") || name.starts_with("assert");
+    step.statement.is_pure && !step.statement.uses.iter().any(reports)
+}
+
+/// Takes these names, which are bound again, out of the waiting patterns, unless a waiting step uses them. A statement that
+/// would then concern no waiting variable stays as it is.
+fn unbind(waiting: &mut [Step], names: &BTreeSet<&String>) {
+    let used: BTreeSet<String> = waiting.iter().flat_map(|it| it.statement.uses.clone()).collect();
+    let left = waiting.iter().flat_map(Step::names).filter(|name| !names.contains(name));
+    let left: BTreeSet<String> = left.cloned().collect();
+    let matters =
+        |step: &&mut Step| step.names().chain(&step.statement.uses).any(|it| left.contains(it));
+    for step in waiting.iter_mut().filter(matters) {
+        for name in names.iter().filter(|name| !used.contains(**name)) {
+            step.unbind(name);
+        }
+    }
+}
+
+/// Compiles `steps` with the types that the `later` steps need.
+fn preliminary(
+    job: Job,
+    steps: &[Step],
+    later: &[Step],
+    session: &mut SessionState,
+) -> Result<Program, Box<Rejection>> {
+    statements::compile(job, &[steps, &[Step::hint(later)]].concat(), session)
+}
+
+/// Compiles the recipes of the numbers that `steps` use, with the types that they need.
+///
+/// # Errors
+/// Other types do not help, or the step with this index would still have an open type.
+fn with_other_numbers(
+    job: Job,
+    steps: &[Step],
+    session: &mut SessionState,
+) -> Result<Program, Option<usize>> {
+    let recipe = take_recipes(session, &free_names(steps)).ok_or(None)?;
+    match preliminary(job, &recipe, steps, session) {
+        Ok(program) => {
+            // Each repetition must replace a default type, so that the repetitions end.
+            let is_settled = |new: &Variable| {
+                let old = session.variables.get(&new.id.name);
+                old.is_some_and(|old| defaults(&new.type_name) < defaults(&old.type_name))
+            };
+            let helps = program.effect.bound.values().any(is_settled);
+            helps.then_some(Program { is_repeated: true, ..program }).ok_or(None)
+        }
+        // A hint is one step, so it does not tell which of its statements has the open type.
+        Err(rejection) if rejection.unsettled.is_some() => {
+            let all = statements::compile(job, &[&recipe, steps].concat(), session);
+            Err(all.err().and_then(|it| it.unsettled?.checked_sub(recipe.len())))
+        }
+        Err(_) => Err(None),
+    }
 }
 
 /// Removes the waiting steps that are connected with these names.
@@ -124,6 +218,7 @@ fn take_waiting(session: &mut SessionState, names: &BTreeSet<String>) -> Vec<Ste
 
 /// Discards the waiting steps whose names a cell binds again, or whose inputs it changes.
 fn discard_outdated(session: &mut SessionState, own: &[Step], job: Job) {
+    unbind(&mut session.waiting, &own.iter().flat_map(Step::names).collect());
     let changes = |name: &String| {
         own.iter().any(|step| {
             let may_change = step.statement.form != Form::Report && session.is_changeable(name);

@@ -98,6 +98,14 @@ pub(crate) fn compile(
     }
 }
 
+/// Whether a step's only fault is a literal that is too large for the default type, which a later cell may replace.
+fn outgrows_default(step: &Step, errors: &[Value]) -> bool {
+    let is_too_large = |error: &Value| error["message"] == "literal out of range for `i32`";
+    step.statement.is_pure
+        && !written(&step.chunks).contains("i32")
+        && errors.first().is_some_and(is_too_large)
+}
+
 /// All that the next program is generated from.
 struct Attempt<'a> {
     job: Job<'a>,
@@ -106,6 +114,8 @@ struct Attempt<'a> {
     context: Context,
     needs: Needs,
     facts: Facts,
+    /// How many variables the steps only read. With fewer, the history is longer, and needs another context.
+    reads: usize,
     /// The needs with the usual library, after an ambiguity has led to a try with the [`plain`] one.
     usual_needs: Option<Needs>,
 }
@@ -116,8 +126,7 @@ impl<'a> Attempt<'a> {
         steps: &'a [Step],
         session: &'a SessionState,
     ) -> Result<Self, CellError> {
-        let Job { parts, cell, compiler } = job;
-        let definitions = &session.definitions;
+        let (parts, definitions) = (job.parts, &session.definitions);
         let text = written(steps.iter().flat_map(|step| &step.chunks));
         let mut facts = Facts { awaits: parts.awaits, ..Facts::default() };
         // The compiler does not track what a raw pointer points to.
@@ -126,6 +135,18 @@ impl<'a> Attempt<'a> {
         if definitions.deps.runtime().is_none() {
             facts.tied.extend(parts.closures.iter().cloned());
         }
+        Self::new(job, steps, session, facts)
+    }
+
+    fn new(
+        job: Job<'a>,
+        steps: &'a [Step],
+        session: &'a SessionState,
+        facts: Facts,
+    ) -> Result<Self, CellError> {
+        let Job { parts, cell, compiler } = job;
+        let definitions = &session.definitions;
+        let text = written(steps.iter().flat_map(|step| &step.chunks));
         let layout = Layout::new(steps, session, &facts);
         let mut named: BTreeSet<String> =
             words(&text).into_iter().chain(words_of(&layout.groups)).collect();
@@ -140,7 +161,16 @@ impl<'a> Attempt<'a> {
         let needs = definitions
             .needs(&context.crates, context.with_polars, compiler)
             .map_err(|refused| error_of(refused, cell, session, definitions))?;
-        Ok(Self { job, steps, session, context, needs, facts, usual_needs: None })
+        Ok(Self {
+            job,
+            steps,
+            session,
+            context,
+            needs,
+            facts,
+            reads: layout.read.len(),
+            usual_needs: None,
+        })
     }
 
     /// Compiles until the program fits the facts. The inner `Err` is the session without a group that is in the way.
@@ -150,6 +180,9 @@ impl<'a> Attempt<'a> {
         let mut first: Option<Box<Rejection>> = None;
         loop {
             let layout = Layout::new(self.steps, self.session, &self.facts);
+            if layout.read.len() != self.reads {
+                self = Self::new(self.job, self.steps, self.session, self.facts)?;
+            }
             let text = self.text(&layout, false);
             let source = self.source(&layout, &text);
             let compiled = match compiler.cached(&Source { level: FAST, ..source.clone() }) {
@@ -174,8 +207,9 @@ impl<'a> Attempt<'a> {
             if let Some(session) = self.without_obstacle(&reports, &layout) {
                 return Ok(Err(session));
             }
-            let unsettled =
-                reports.iter().find_map(Report::step).filter(|_| plain::is_ambiguous(&errors));
+            let unsettled = reports.iter().find_map(Report::step).filter(|at| {
+                plain::is_ambiguous(&errors) || outgrows_default(&self.steps[*at], &errors)
+            });
             let is_mismatch = MISMATCHES.iter().any(|code| has_code(&errors, code));
             let rejection = first.take().unwrap_or_else(|| {
                 Box::new(Rejection {
@@ -231,7 +265,10 @@ impl<'a> Attempt<'a> {
             false => "its borrows could not be checked after a cell had failed or a definition had changed".to_owned(),
         };
         let mut session = self.session.clone();
-        session.end_group(&layout.groups[group], &reason, drops);
+        // The check may have only a part of the group.
+        let mut groups = self.session.history.groups.iter();
+        let whole = groups.find(|it| !it.tied.is_disjoint(&layout.groups[group].tied))?;
+        session.end_group(whole, &reason, drops);
         Some(session)
     }
 
@@ -295,9 +332,11 @@ impl<'a> Attempt<'a> {
         }
         let bound = compiled.bound();
         for (name, variable) in bound.iter().filter(|(_, variable)| variable.is_tied()) {
+            // A program with a check is recorded anyway, and the check has shown that nothing points into its frame.
+            let is_on_heap = layout.is_checked && compiled.can_write(&variable.type_name);
             if !variable.holes.is_empty() {
                 self.facts.gone.insert(name.clone(), Gone::Moved);
-            } else if !layout.stays(&facts) {
+            } else if !layout.stays(&facts) && !is_on_heap {
                 self.facts.tied.insert(name.clone());
             }
         }

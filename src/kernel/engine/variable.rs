@@ -21,6 +21,8 @@ pub struct Variable {
     pub holes: Vec<String>,
     /// For the guard of a lock, the calls that would block or panic while it lives.
     pub blocks: Vec<String>,
+    /// Whether a check has shown that nothing borrows it mutably, and every later program has only read it.
+    pub is_only_read: bool,
 }
 
 /// What later programs must know about a variable. One that is not plain is *tied* to the statements that made it.
@@ -47,7 +49,8 @@ pub struct Id {
 impl Variable {
     /// The type as source code. The never type `!` can only be written through an alias.
     pub fn written_type(&self) -> String {
-        self.type_name.replace("<!>", "<::pillars::cell::Never>")
+        let parts = self.type_name.split("'!'").map(|it| it.replace('!', "::pillars::cell::Never"));
+        parts.collect::<Vec<_>>().join("'!'")
     }
 
     /// Whether later programs must check the statements that made it.
@@ -68,6 +71,14 @@ impl Variable {
                 .any(|it| self.type_name.starts_with(it))
     }
 
+    /// Whether code that has only a shared reference to it cannot make it borrow more.
+    pub fn is_safe_to_share(&self) -> bool {
+        const DATA: &str = "std vec Vec string String option Option boxed Box collections VecDeque HashMap HashSet BTreeMap BTreeSet \
+            static str char bool f32 f64 i8 i16 i32 i64 i128 isize u8 u16 u32 u64 u128 usize";
+        let is_data = || words(&self.type_name).iter().all(|word| has_word(DATA, word));
+        self.holes.is_empty() && (!self.is_tied() && !self.may_be_lent() || is_data())
+    }
+
     /// `let x` or `let mut x`.
     pub fn declaration(&self) -> String {
         format!("let {}{}", if self.mutable { "mut " } else { "" }, self.id.name)
@@ -84,8 +95,17 @@ impl Variable {
             .filter(|(at, _)| !code[..*at].ends_with(in_word))
             .count();
         let referred = self.type_name.strip_prefix('&').filter(|_| !self.mutable);
-        let called = self.type_name.strip_prefix("{closure(").filter(|_| calls == uses);
+        // A `move` closure that calls it gets a copy, of which the code may demand anything.
+        let is_called = calls == uses && !has_word(code, "move");
+        let called = self.type_name.strip_prefix("{closure(").filter(|_| is_called);
         !may_borrow(referred.or(called).unwrap_or(&self.type_name))
+    }
+
+    /// Whether it is a shared reference or a closure that this code, unless it moves the variable, can only read.
+    pub fn is_frozen_in(&self, code: &str) -> bool {
+        let name = &self.type_name;
+        let is_shared = name.starts_with(['&', '{']) && !name.contains("mut ");
+        self.is_tied() && !self.mutable && is_shared && self.is_sealed_in(code)
     }
 }
 

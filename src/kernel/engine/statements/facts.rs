@@ -1,9 +1,9 @@
 //! What only the compiler knows about a cell, such as which variables it moves or borrows. An error at a generated line
-//! tells such a fact, and the program is then generated again. Facts are only added, so the retries end.
+//! tells such a fact, and the program is then generated again. Facts are only added, and each question is asked once, so the retries end.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The facts that are known so far. The first three are about earlier variables, the next four about the program's own.
+/// The facts that are known so far. The first five are about earlier variables, the next four about the program's own.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
     /// Variables that leave the store, each before the step with this index.
@@ -12,6 +12,10 @@ pub struct Facts {
     pub broken: BTreeMap<String, String>,
     /// Variables that end if the program fails.
     pub fragile: BTreeSet<String>,
+    /// Tied variables that something borrows mutably when the steps begin, so that their watches cannot borrow them.
+    pub lent_out: BTreeSet<String>,
+    /// Variables that the program may change, or that something borrows mutably.
+    pub changed: BTreeSet<String>,
     /// Variables that borrow, or whose types cannot be written.
     pub tied: BTreeSet<String>,
     /// Variables that cannot be kept.
@@ -20,6 +24,10 @@ pub struct Facts {
     pub holes: BTreeMap<String, Vec<String>>,
     /// Variables that cannot be probed, because a value with a destructor borrows them mutably.
     pub borrowed_mutably: BTreeSet<String>,
+    /// Earlier variables that the program moves or changes as a whole, although they are borrowed.
+    pub overwritten: Vec<String>,
+    /// Whether the next program asks for all borrowers of the last of these. This is done once for each.
+    pub asks: bool,
     /// Whether a variable is still borrowed at the end.
     pub is_borrowed: bool,
     /// Whether the program may store a reference in an earlier variable.

@@ -1,12 +1,12 @@
 //! Learns facts from the compiler's errors at generated lines.
 
-use super::codegen::{Role, Text, WATCH, plain};
+use super::codegen::{GUARD, Role, Text, WATCH, plain};
 use super::facts::{Facts, Gone};
 use super::layout::Layout;
 use crate::diagnostics::code;
 use crate::session::SessionState;
 use crate::step::Step;
-use crate::variable::Variable;
+use crate::variable::{Variable, may_borrow};
 use serde_json::Value;
 
 /// An access that conflicts with a borrow.
@@ -20,6 +20,9 @@ const IMMUTABLE: [&str; 3] = ["E0384", "E0594", "E0596"];
 
 /// A use after a move.
 const MOVED: &str = "E0382";
+
+/// A use before the first assignment.
+const UNSET: &str = "E0381";
 
 /// One of the compiler's errors, and the lines of the program that it points at.
 pub struct Report<'a> {
@@ -122,6 +125,7 @@ impl Facts {
     /// Learns from the compiler's errors. Returns whether a fact is new, so that a retry may succeed.
     pub fn learn(&mut self, reports: &[Report], program: &Rejected) -> bool {
         let before = self.clone();
+        self.asks = false;
         for report in reports {
             let is_primary =
                 |role: &Role| report.spans.last().is_some_and(|(it, _)| *it == Some(role));
@@ -135,8 +139,20 @@ impl Facts {
                 }
                 _ => probe,
             };
+            let probe = report.roles().find(|role| matches!(role, Role::Guards(_))).or(probe);
             let meets_borrow = probe.is_some_and(is_primary) && CONFLICTS.contains(&report.code);
             match probe {
+                Some(Role::Asks(name)) => {
+                    let is_own_use = |(role, label): &(Option<&Role>, &str)| {
+                        *role == probe && label.contains("later used")
+                    };
+                    if meets_borrow && report.spans.iter().any(is_own_use) {
+                        self.broken.insert(name.clone(), report.owner());
+                    }
+                }
+                Some(Role::Guards(name)) => {
+                    self.changed.insert(name.clone());
+                }
                 // The probe of another variable has prolonged the borrow.
                 Some(_) if meets_borrow && report.has_label("'static") => {}
                 Some(Role::Keeps(name) | Role::Probes(name)) if meets_borrow => {
@@ -152,10 +168,14 @@ impl Facts {
                 Some(Role::Watches(name)) if report.code != MOVED => {
                     let is_assigned =
                         program.steps.iter().any(|it| it.statement.assigns.contains(name));
-                    if meets_borrow || is_assigned || ESCAPES.contains(&report.code) {
+                    let is_unfit = meets_borrow || report.code == UNSET;
+                    if meets_borrow && !before.lent_out.contains(name) {
+                        self.lent_out.insert(name.clone());
+                    } else if is_unfit || is_assigned || ESCAPES.contains(&report.code) {
                         self.fragile.insert(name.clone());
                     } else {
                         self.broken.insert(name.clone(), report.owner());
+                        self.learn_of_owner(report, program);
                     }
                 }
                 Some(Role::Watches(name) | Role::Probes(name)) => {
@@ -174,6 +194,25 @@ impl Facts {
         *self != before
     }
 
+    /// Notes an access that ends every borrow of an earlier variable.
+    fn learn_of_owner(&mut self, report: &Report, program: &Rejected) {
+        let name = report.owner();
+        let Some(owner) = program.layout.used.iter().find(|it| it.id.name == name) else { return };
+        let message = report.error["message"].as_str().unwrap_or_default();
+        let is_deep = match report.code {
+            "E0499" | "E0505" => true,
+            "E0502" => message.contains("as mutable because"),
+            // An assignment to a reference leaves what was borrowed through it.
+            "E0506" => !may_borrow(&owner.type_name),
+            _ => false,
+        };
+        let is_shadowed = program.steps.iter().flat_map(Step::names).any(|it| *it == name);
+        if is_deep && !is_shadowed && !self.asks && !self.overwritten.contains(&name) {
+            self.overwritten.push(name);
+            self.asks = true;
+        }
+    }
+
     fn learn_of_own(&mut self, name: &String, report: &Report, before: &Self) {
         let gone = match (report.code, report.hole(name)) {
             (MOVED, Some(hole)) if !before.holes.get(name).is_some_and(|it| it.contains(&hole)) => {
@@ -182,7 +221,7 @@ impl Facts {
                 return holes.push(hole);
             }
             (MOVED, _) => Gone::Moved,
-            ("E0381", _) => Gone::Unset,
+            (UNSET, _) => Gone::Unset,
             ("E0423" | "E0425", _) => Gone::Unbound,
             (code, _) if CONFLICTS.contains(&code) && report.has_label("later") => {
                 Gone::Broken(report.owner())
@@ -236,7 +275,9 @@ impl Facts {
         }
         let names =
             |all: Vec<&Variable>| all.into_iter().map(|it| it.id.name.clone()).collect::<Vec<_>>();
-        if layout.is_checked && is_check_passed {
+        if report.has_label(GUARD) {
+            self.changed.extend(names(layout.guarded.clone()));
+        } else if layout.is_checked && is_check_passed {
             // The step stores a reference to a new variable in an earlier one, which therefore cannot stay outside the closure.
             let Some(step) = report.steps().min() else { return };
             let mut tied = layout.borrowed.clone();
