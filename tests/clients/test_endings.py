@@ -151,7 +151,9 @@ class Deletions(Kernel):
             self.run_cell(code, cellId=name)
         self.assertIn("stale: `x` comes from cell 3, not from cell 1", self.run_cell("x", cellId="reader"))
         slow = "let x = 2; std::thread::sleep(std::time::Duration::from_millis(300));"
-        self.client.shell_channel.send(self.client.session.msg("execute_request", {"code": slow}, metadata={"cellId": "new"}))
+        self.client.shell_channel.send(
+            self.client.session.msg("execute_request", {"code": slow}, metadata={"cellId": "new"})
+        )
         for _ in range(2):
             self.assertEqual(self.run_cell("x", cellId="reader"), "2")
 

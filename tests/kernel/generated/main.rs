@@ -22,6 +22,7 @@ use pillars_engine::Rust;
 use pillars_jupyter::{Cell, CellNumber, Interpreter};
 use seeds::{REPORT, seeds, set_up, set_up_valgrind};
 use shown::{Shown, plain};
+use std::ops::Range;
 use valid::Valid;
 
 const DEFINITIONS: &str = include_str!("definitions.txt");

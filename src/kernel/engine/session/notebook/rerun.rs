@@ -58,7 +58,9 @@ impl Rerun {
         let mut hidden: BTreeSet<String> =
             free.iter().filter(|it| is_too_new(it) && !has_source(it)).cloned().collect();
         // A check would bring the variables of its history back into scope.
-        let groups = session.groups_of(&(&free - &hidden));
+        let used: Vec<_> =
+            free.difference(&hidden).filter_map(|it| session.variables.get(it)).collect();
+        let groups = session.groups_for(&[], &used);
         hidden.retain(|name| groups.iter().flat_map(|it| &it.ids).all(|it| it.name != *name));
         let origins = |names: &BTreeSet<String>| -> BTreeSet<&String> {
             let makings = names.iter().flat_map(|name| notebook.ancestry(name));
