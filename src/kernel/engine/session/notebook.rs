@@ -49,9 +49,11 @@ struct Place {
     /// The run of that text, and the first run of the cell.
     compiled: CellNumber,
     first: CellNumber,
-    /// The cell whose text this one has taken over.
-    origin: Option<CellId>,
+    /// The cells whose text this one has taken over.
+    origins: Vec<CellId>,
+    /// The units that the text defines, and those that its statements may use.
     units: BTreeSet<Digest>,
+    uses: BTreeSet<Digest>,
     /// For each variable that the text binds or changes, the digest of the statements that do so.
     makes: BTreeMap<String, Digest>,
     /// The values that the cell bound when it last ran to its end.

@@ -5,15 +5,6 @@ use super::{Notebook, Place};
 use pillars_jupyter::CellId;
 use std::sync::Arc;
 
-impl Place {
-    /// Whether it defines something, and the other cell has all of that in the same words.
-    fn is_part_of(&self, other: &Self) -> bool {
-        let has_all = self.units.is_subset(&other.units)
-            && self.makes.iter().all(|(name, text)| other.makes.get(name) == Some(text));
-        has_all && !(self.units.is_empty() && self.makes.is_empty())
-    }
-}
-
 impl Notebook {
     /// The cell from which the cell at `at` would get this name in a run from top to bottom.
     pub(super) fn source(&self, at: usize, name: &str) -> Option<usize> {
@@ -25,6 +16,25 @@ impl Notebook {
         self.index(&self.values.get(name)?.binder)
     }
 
+    /// The cell that has all that this new one defines, in the same words and with the same inputs.
+    fn whole_of(&self, part: &Place) -> Option<usize> {
+        let has_all = |it: &Arc<Place>| {
+            part.units.is_subset(&it.units)
+                && part.makes.iter().all(|(name, text)| it.makes.get(name) == Some(text))
+        };
+        let is_empty = part.units.is_empty() && part.makes.is_empty();
+        let whole = self.places.iter().rposition(has_all).filter(|_| !is_empty)?;
+        let is_input = |it: &Arc<Place>| {
+            !it.units.is_disjoint(&part.uses)
+                || part.reads.iter().any(|name| it.makes.contains_key(name))
+        };
+        let is_repeated = part.reads.iter().any(|name| part.makes.contains_key(name));
+        let mut later = self.places[whole + 1..]
+            .iter()
+            .filter(|it| !it.origins.contains(&self.places[whole].id));
+        (!is_repeated && !later.any(is_input)).then_some(whole)
+    }
+
     /// Adds a cell that runs for the first time: at the end, but above any cell that would bind its inputs again.
     pub(super) fn insert(&mut self, mut place: Place) {
         let rebinds = |name: &String| {
@@ -33,13 +43,13 @@ impl Notebook {
         };
         let mut at = place.reads.iter().filter_map(rebinds).min().unwrap_or(self.places.len());
         // A cell that is split, or cut and pasted, may get a new id without a word about the old one.
-        if let Some(whole) = self.places.iter().rposition(|it| place.is_part_of(it)) {
+        if let Some(whole) = self.whole_of(&place) {
             let old = Arc::make_mut(&mut self.places[whole]);
             old.units.retain(|unit| !place.units.contains(unit));
             old.makes.retain(|name, _| !place.makes.contains_key(name));
             old.binds.retain(|name| !place.makes.contains_key(name));
-            place.origin = Some(old.id.clone());
-            let is_sibling = |it: &&Arc<Place>| it.origin == place.origin;
+            place.origins = old.origins.iter().chain([&old.id]).cloned().collect();
+            let is_sibling = |it: &&Arc<Place>| it.origins == place.origins;
             at = whole + 1 + self.places[whole + 1..].iter().take_while(is_sibling).count();
         }
         let id = place.id.clone();
@@ -50,8 +60,8 @@ impl Notebook {
     /// Replaces the text of the cell at `at`, and returns the old one.
     pub(super) fn replace(&mut self, at: usize, mut place: Place) -> Arc<Place> {
         let (id, old) = (place.id.clone(), self.places[at].clone());
-        (place.binds, place.first, place.origin) =
-            (old.binds.clone(), old.first, old.origin.clone());
+        (place.binds, place.first, place.origins) =
+            (old.binds.clone(), old.first, old.origins.clone());
         let (has_top_run, last_alone) = (self.places[0].number > old.number, self.last_alone);
         self.places[at] = Arc::new(place);
         self.follow_reads(&id, &|name, binder, has_source| {

@@ -31,10 +31,8 @@ impl Notebook {
         let mut causes = BTreeSet::new();
         for making in self.ancestry(name) {
             let is_edited = making.statements.as_ref().is_some_and(|(cell, text)| {
-                let mut cells = self
-                    .places
-                    .iter()
-                    .filter(|it| it.id == *cell || it.origin.as_ref() == Some(cell));
+                let mut cells =
+                    self.places.iter().filter(|it| it.id == *cell || it.origins.contains(cell));
                 cells.all(|it| it.makes.get(&making.name) != Some(text))
             });
             causes.extend(is_edited.then(|| making.name.clone()));
