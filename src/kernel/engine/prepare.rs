@@ -108,12 +108,10 @@ fn with_stale(mut error: CellError, line: Option<String>) -> CellError {
 fn old_types(parts: &Split, before: &SessionState, after: &SessionState) -> Vec<String> {
     let (_, known) = before.definitions.newest(&before.variables);
     let (_, mut older) = after.definitions.newest(&before.variables);
-    // A variable that holds a function calls its newest version.
-    let is_function = |name: &String| before.variables[name].type_name.ends_with('}');
     let is_bound = |name: &String| parts.bindings.iter().any(|it| it.name == *name);
     older.retain(|name, _| {
         !known.contains_key(name)
-            && !is_function(name)
+            && !before.variables[name].is_function()
             && !is_bound(name)
             && !after.notebook.is_stale(name)
     });

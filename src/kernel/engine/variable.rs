@@ -63,6 +63,12 @@ impl Variable {
         self.mutable && may_borrow(&self.type_name) && self.holes.is_empty()
     }
 
+    /// Whether it is a function, as after `let f = price;`. Its type names the function, so it calls the newest version.
+    pub fn is_function(&self) -> bool {
+        let name = &self.type_name;
+        (name.starts_with("fn(") || name.starts_with("for<")) && name.ends_with('}')
+    }
+
     /// Whether it is a buffered writer that a cell can flush.
     pub fn is_writer(&self) -> bool {
         self.mutable

@@ -196,12 +196,14 @@ impl Compiled<'_> {
         session: &SessionState,
     ) -> Making {
         let steps = slice.steps.iter().map(|at| &self.steps[*at]);
-        let reached = session.definitions.reach(mentioned(steps, &session.variables));
+        let variable = self.bound.and_then(|bound| bound.get(name));
+        let mut reached = session.definitions.reach(mentioned(steps, &session.variables));
+        reached.retain(|_| variable.is_none_or(|it| !it.is_function()));
         let mut units: BTreeMap<Digest, String> =
             reached.iter().map(|it| (it.unit.digest, it.unit.name.clone())).collect();
         let stateful = || reached.iter().filter(|it| it.has_state);
         // Code in a value keeps using the statics that it was made with.
-        let type_name = self.bound.and_then(|bound| bound.get(name)).map_or("", |it| &it.type_name);
+        let type_name = variable.map_or("", |it| &it.type_name);
         if may_borrow(type_name)
             || ["fn(", "pillars", "JoinHandle"].iter().any(|it| type_name.contains(it))
         {
