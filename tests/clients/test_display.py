@@ -92,7 +92,7 @@ class Display(unittest.TestCase):
         # Run again it begins another number of tasks, as threads do that share work.
         folder = tempfile.mkdtemp()
         self.addCleanup(shutil.rmtree, folder, ignore_errors=True)
-        task = f'if std::fs::File::create_new("{folder}/ran").is_ok() {{ progress(0..9).count(); }}'
+        task = f':repeat\nif std::fs::File::create_new("{folder}/ran").is_ok() {{ progress(0..9).count(); }}'
         _, (shown,) = self.run_cell(task + 'let handle = display("first");')
         _, (second,) = self.run_cell('let other = display("second");')
         ids = [m["content"]["transient"]["display_id"] for m in (shown, second)]

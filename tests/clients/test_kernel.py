@@ -371,10 +371,9 @@ class Promises(unittest.TestCase):
 
     def test_what_cannot_be_interrupted_is_ended_and_the_variables_are_restored(self):
         cases = {
-            "a sleep": "std::thread::sleep(std::time::Duration::from_secs(1000));",
             "a deadlock": "let lock = std::sync::Mutex::new(1); let _first = lock.lock().unwrap(); let _second = lock.lock().unwrap();",
-            "a join of a thread that waits": "std::thread::spawn(|| loop { std::thread::park(); }).join().unwrap();",
-            "a receiver": "let (sender, receiver) = std::sync::mpsc::channel::<i32>(); receiver.recv().unwrap(); drop(sender);",
+            "a barrier": "std::sync::Barrier::new(2).wait();",
+            "a socket": 'std::net::TcpListener::bind("127.0.0.1:0").unwrap().accept().unwrap();',
         }
         self.run_cell(":clear")
         self.run_cell("let mut kept4 = vec![1]; kept4.push(2);")

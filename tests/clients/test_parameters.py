@@ -25,8 +25,8 @@ VALUES: list[tuple[str, Any, str]] = [
     ("let it = 1.0 / 3.0;", 1, "f64 1.0"),
     ("let it = 1.0_f32 / 3.0;", float("inf"), "f32 inf"),
     ("let it = 2 * 3;", 7, "i32 7"),
-    ("let it = 0.5;", "it * 3.0", "f64 1.5"),
-    ("let it: u8 = 2;", "it.pow(3)", "u8 8"),
+    ("let it = 0.5;", "{ it * 3.0 }", "f64 1.5"),
+    ("let it: u8 = 2;", "{ it.pow(3) }", "u8 8"),
     ("let it = 3 as u8;", "2 * 100", "u8 200"),
     ("let it = 2.0_f64.sqrt();", 1, "f64 1.0"),
     ('let it = "ab".len();', 7, "usize 7"),
@@ -101,7 +101,9 @@ class Parameters(unittest.TestCase):
                 f'println!("{{}} {{it{at}:?}}", std::any::type_name_of_val(&it{at}));' for at in range(len(VALUES))
             ),
         )
-        printed = self.printed(self.given, **{f"it{at}": value for at, (_, value, _) in enumerate(VALUES)})
+        values = {f"it{at}": value for at, (_, value, _) in enumerate(VALUES)}
+        values |= {name: value.replace("{ it", f"{{ {name}") for name, value in values.items() if type(value) is str}
+        printed = self.printed(self.given, **values)
         self.assertEqual(re.sub(r"\w+::", "", printed).splitlines(), [expected for _, _, expected in VALUES])
 
     def test_what_cannot_be_converted_gets_a_sentence(self) -> None:

@@ -11,7 +11,7 @@ import unittest
 from jupyter_client.manager import start_new_kernel
 from one_kernel import without_status
 
-SLEEP = "std::thread::sleep(std::time::Duration::from_secs(100));"
+STUCK = "std::sync::Barrier::new(2).wait();"
 
 
 class Sessions(unittest.TestCase):
@@ -74,20 +74,21 @@ class Sessions(unittest.TestCase):
 
     def test_no_cell_runs_again_when_the_kernel_is_ended_in_the_middle_of_one(self):
         file = self.folder / "ran"
-        self.run_cell(f"""let n = {{
+        self.run_cell(f""":repeat
+let n = {{
             use std::io::Write;
             let file = std::fs::File::options().create(true).append(true).open("{file}");
             file.unwrap().write_all(b"x").unwrap();
             1
         }};""")
-        self.begun(SLEEP)
+        self.begun(STUCK)
         os.kill(self.manager.provisioner.pid, signal.SIGTERM)
         self.manager.provisioner.process.wait(20)
         self.assertEqual(file.read_text(), "x")
 
     def test_who_interrupts_again_and_again_keeps_the_variables(self):
         self.run_cell("let kept = 1;")
-        reply = self.begun(SLEEP)
+        reply = self.begun(STUCK)
         until = time.monotonic() + 1.8
         while time.monotonic() < until:
             # Not by the manager, which counts its messages from 0 as the client does: their ids would be the same.

@@ -6,9 +6,11 @@ use std::collections::BTreeSet;
 const UNIX: &[&str] = &[
     "src/shared/unix/lib.rs",
     "src/shared/unix/copies.rs",
+    "src/shared/unix/effects.rs",
     "src/shared/unix/libraries.rs",
     "src/shared/unix/processes.rs",
     "src/shared/unix/redirect.rs",
+    "src/shared/unix/threads.rs",
 ];
 
 #[test]
@@ -108,8 +110,8 @@ fn the_library_draws_and_prints_in_one_place_and_is_reproducible() {
             // Limits in time, which nobody has who does not ask for them.
             let is_clock =
                 banned == "Instant::now" && file == "src/library/models/core/deadline.rs";
-            // Real processes go by real time.
-            let is_real = is_in("processes/");
+            // Real processes go by real time, and so does a cell that sleeps.
+            let is_real = is_in("processes/") || is_in("waits/") && banned == "Instant::now";
             // Readers write programs of their own, as books have them.
             let is_readers = is_in("prelude") && banned.starts_with("Hash");
             assert!(

@@ -24,6 +24,7 @@ mod scopes;
 #[cfg(test)]
 mod tests;
 mod text;
+mod unit;
 pub mod units;
 mod versions;
 

@@ -2,7 +2,7 @@
 //! cell's text.
 
 use crate::compiler::Compiler;
-use crate::definitions::units::Unit;
+use crate::definitions::units::digests_of;
 use crate::errors::{error_of, with_hidden};
 use crate::language::quoted;
 use crate::parse::{Item, Kind, Split};
@@ -50,11 +50,7 @@ pub fn prepare(
         None => attempt(parts, cell, &Rerun::default(), session, compiler)?,
     };
     if session.notebook.running.is_none() && session.notebook.is_known() {
-        prepared.session.notebook.enter_unknown(
-            cell.number,
-            &steps(),
-            &Unit::digests(&parts.items),
-        );
+        prepared.session.notebook.enter_unknown(cell.number, &steps(), &digests_of(&parts.items));
     }
     prepared.notes.extend(old_types(parts, session, &prepared.session));
     Ok(prepared)
@@ -69,7 +65,7 @@ fn prepare_with_id(
 ) -> Result<Prepared, CellError> {
     let steps =
         |now: &SessionState| Step::all(parts, cell.number, &now.definitions, &session.variables);
-    let units = &Unit::digests(&parts.items);
+    let units = &digests_of(&parts.items);
     let mut rerun = Rerun::of(id, parts, &steps(session), units, session);
     let compiled = loop {
         match attempt(parts, cell, &rerun, session, compiler) {

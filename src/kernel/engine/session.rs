@@ -237,6 +237,8 @@ pub struct Step {
     pub replay: Replay,
     /// Whether the cell reads a clock, so that a replay gives other values.
     pub reads_clock: bool,
+    /// The folder and the environment after the cell, if it has changed them.
+    pub surroundings: Option<pillars_ipc::Surroundings>,
     /// Whether the cell ran for a long time.
     pub is_long: bool,
     /// The number of the original run. A replay reuses it, so that outputs keep their display IDs.
@@ -313,6 +315,7 @@ impl Log {
         let is_overwritten = |old: &mut Step| {
             (old.is_long || old.source.text == step.source.text)
                 && !old.changeable.contains(STATICS)
+                && old.surroundings.is_none()
                 && !old.put.is_empty()
                 && old.handed.is_empty()
                 && old.put.is_subset(&step.put)
@@ -358,6 +361,7 @@ mod tests {
             released: vec![],
             replay: Replay::WithoutEffects,
             reads_clock: false,
+            surroundings: None,
             is_long,
             run: 0,
             origin: String::new(),

@@ -63,6 +63,10 @@ fn run(Request { run, job }: Request) -> Result<(), String> {
             cell::release(&keys);
             return Ok(());
         }
+        Job::Enter(changed) => {
+            cell::whole(|| surroundings::enter(&changed));
+            return Ok(());
+        }
         Job::Comm(message) => {
             display::begin_run(run, false);
             // The effect of a message also depends on all earlier messages, so it has no origin hash.

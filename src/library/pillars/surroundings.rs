@@ -41,6 +41,21 @@ pub(crate) fn watch() {
     SEEN.set(Some((first.clone(), first)));
 }
 
+/// Makes the changes that a cell has made in an earlier process.
+pub(crate) fn enter(changed: &Surroundings) {
+    let first = SEEN.with_borrow(|seen| seen.as_ref().map(|(first, _)| first.folder.clone()));
+    let _ = std::env::set_current_dir(first.unwrap_or_default().join(&changed.folder));
+    for (name, value) in &changed.variables {
+        // SAFETY: the cell has made the same calls at this point of the session.
+        unsafe {
+            match value {
+                Some(value) => std::env::set_var(name, value),
+                None => std::env::remove_var(name),
+            }
+        }
+    }
+}
+
 /// The surroundings, if they have changed since the last call.
 pub(crate) fn changed() -> Option<Surroundings> {
     let _paused = crate::allocator::paused(true);

@@ -1,6 +1,7 @@
 //! The engine's requests, and comm messages, which go in both directions.
 
 use super::fields::{number, text};
+use super::surroundings::Surroundings;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -34,6 +35,8 @@ pub enum Job {
     },
     /// Drop these values, in this order. The key of a value is the run that made it, a space and its name.
     Release(Vec<String>),
+    /// Change the folder and the environment, as a cell did that is not replayed.
+    Enter(Surroundings),
     /// Handle a comm message from the front end.
     Comm(Comm),
 }
@@ -78,6 +81,7 @@ impl Request {
                 "replacements": replacements, "forbids": forbids_effects,
             }),
             Job::Release(keys) => json!({ "run": self.run, "release": keys }),
+            Job::Enter(surroundings) => json!({ "run": self.run, "enter": surroundings.to_json() }),
             Job::Comm(comm) => json!({ "run": self.run, "comm": comm.to_json() }),
         }
     }
@@ -88,6 +92,9 @@ impl Request {
             Some(comm) => Job::Comm(comm),
             None if let Some(keys) = told["release"].as_array() => {
                 Job::Release(keys.iter().filter_map(|key| Some(key.as_str()?.into())).collect())
+            }
+            None if let Some(surroundings) = Surroundings::from_json(&told["enter"]) => {
+                Job::Enter(surroundings)
             }
             None => {
                 let paths = |field: &str| {
@@ -183,7 +190,12 @@ mod tests {
             again: true,
             forbids_effects: true,
         };
-        for job in [cell, Job::Release(vec!["2 x".to_owned()]), Job::Comm(comm)] {
+        for job in [
+            cell,
+            Job::Enter(Surroundings::default()),
+            Job::Release(vec!["2 x".to_owned()]),
+            Job::Comm(comm),
+        ] {
             let request = Request { run: 3, job };
             assert_eq!(Request::from_json(&request.to_json()), Some(request));
         }

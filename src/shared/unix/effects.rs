@@ -54,12 +54,11 @@ macro_rules! reporting {
 
 /// The address of each function with an effect and that of its stand-in, for [`Image::redirect`](crate::Image::redirect).
 /// The stand-ins call the `report` of the first call. The library that contains this crate must not be redirected.
-pub fn reporting_effects(report: fn()) -> [(usize, usize); 9] {
+pub fn reporting_effects(report: fn()) -> [(usize, usize); 8] {
     REPORT.get_or_init(|| report);
     [
         (libc::open as *const () as usize, open as *const () as usize),
         (libc::fopen as *const () as usize, fopen as *const () as usize),
-        reporting!(mkdir(path: *const c_char, mode: libc::mode_t)),
         reporting!(rename(from: *const c_char, to: *const c_char)),
         reporting!(rmdir(path: *const c_char)),
         reporting!(unlink(path: *const c_char)),

@@ -4,7 +4,7 @@ use super::text::{
     Member, alias, called_methods, derives_types, form_of, head, members, members_of_trait, named,
     names_in, parse, plain, signature, types_of, without,
 };
-use super::units::Unit;
+use super::unit::Unit;
 use crate::compiler::uses_files_or_env;
 use crate::parse::outline::{Inside, Outline};
 use crate::parse::{Item, Kind, Mentions, Space, words};

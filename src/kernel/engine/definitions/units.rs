@@ -1,40 +1,16 @@
-//! A *unit* is the smallest part of the definitions that an edit changes or removes: a member of an inherent `impl`, or any
-//! other definition as a whole.
+//! The units of a session: which of them some code may use, and how they are removed.
 
 use super::Definitions;
 use super::definition::Definition;
 use super::text::{form_of, parse};
-use crate::parse::{Item, Kind, has_word, words};
+pub use super::unit::{Digest, Unit, digest};
+use crate::parse::{Item, Kind, has_word};
 use pillars_jupyter::CellNumber;
 use std::collections::BTreeSet;
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
-
-/// A hash that stands for a text.
-pub type Digest = u64;
-
-/// The digest of a value.
-pub fn digest(value: impl Hash) -> Digest {
-    let mut hasher = DefaultHasher::new();
-    value.hash(&mut hasher);
-    hasher.finish()
-}
 
 /// Words of code that turns a value into text.
 const FORMATS: [&str; 4] = ["format", "to_string", "write", "writeln"];
-
-/// A unit.
-#[derive(Debug)]
-pub struct Unit {
-    /// What messages call it.
-    pub name: String,
-    /// The digest of its text, without comments.
-    pub digest: Digest,
-    /// The names that it defines, also inside of it.
-    gives: BTreeSet<String>,
-    words: BTreeSet<String>,
-    calls: BTreeSet<String>,
-}
 
 /// What happens to the earlier definitions of a cell that runs again.
 #[derive(Clone, Debug, Default)]
@@ -64,41 +40,10 @@ impl Reached<'_> {
     }
 }
 
-impl Unit {
-    /// The digests of the units in these items.
-    pub fn digests(items: &[Item]) -> BTreeSet<Digest> {
-        let each = items.iter().map(|item| Definition::new(item.clone(), CellNumber::default()));
-        each.flat_map(|it| it.units().iter().map(|unit| unit.digest).collect::<Vec<_>>()).collect()
-    }
-
-    fn of(definition: &Definition, name: String) -> Self {
-        let digest = digest(form_of(&parse(&definition.item.piece.text)));
-        let names =
-            definition.names().into_iter().chain(&definition.inner).chain(&definition.methods);
-        let gives = names.cloned().collect();
-        Self {
-            name,
-            digest,
-            gives,
-            words: definition.words.clone(),
-            calls: definition.calls.clone(),
-        }
-    }
-
-    /// Whether one of these words names it, or the trait that it implements.
-    pub fn is_among(&self, named: &BTreeSet<String>) -> bool {
-        match self.name.split_once(' ') {
-            Some(("impl", rest)) => words(rest).first().is_some_and(|it| named.contains(it)),
-            // Any unknown name may have come from a glob.
-            Some(_) if self.name.contains('*') => true,
-            _ => named.contains(&self.name) || !self.gives.is_disjoint(named),
-        }
-    }
-
-    /// Whether its text names or calls the other unit.
-    pub fn uses(&self, other: &Self) -> bool {
-        self.words.contains(&other.name) || self.calls.contains(&other.name)
-    }
+/// The digests of the units in these items.
+pub fn digests_of(items: &[Item]) -> BTreeSet<Digest> {
+    let each = items.iter().map(|item| Definition::new(item.clone(), CellNumber::default()));
+    each.flat_map(|it| it.units().iter().map(|unit| unit.digest).collect::<Vec<_>>()).collect()
 }
 
 impl Definition {
@@ -106,13 +51,20 @@ impl Definition {
         !self.head.is_empty() && !self.is_of_trait()
     }
 
+    fn as_unit(&self, name: String) -> Unit {
+        let digest = digest(form_of(&parse(&self.item.piece.text)));
+        let names = self.names().into_iter().chain(&self.inner).chain(&self.methods);
+        let gives = names.cloned().collect();
+        Unit { name, digest, gives, words: self.words.clone(), calls: self.calls.clone() }
+    }
+
     fn units(&self) -> &[Unit] {
         self.units.get_or_init(|| match self.is_inherent() {
             true => {
-                let member = |name: String| Some(Unit::of(&*self.only(&name)?, name));
+                let member = |name: String| Some(self.only(&name)?.as_unit(name));
                 self.members().into_iter().filter_map(member).collect()
             }
-            false => vec![Unit::of(self, self.display_name())],
+            false => vec![self.as_unit(self.display_name())],
         })
     }
 }

@@ -26,7 +26,7 @@ struct Restored {
     leaks: bool,
     /// The cells that were skipped for their effects.
     with_effects: BTreeSet<CellNumber>,
-    /// The steps that have been replayed.
+    /// The steps that have been replayed, and what a later replay needs of the others.
     done: Vec<Step>,
 }
 
@@ -150,6 +150,20 @@ impl Rust {
                 left.with_effects.extend((step.replay == Replay::HadEffects).then_some(step.cell));
                 if is_enough || is_skipped || left_out.contains(&step.cell) || !has_all {
                     left.without(step);
+                    // Later cells would otherwise read and write the files of another folder.
+                    if let Some(surroundings) = step.surroundings.clone() {
+                        let request = Request { run: 0, job: Job::Enter(surroundings) };
+                        started.child.run(&request, None, &mut Answers::default(), &mut || ());
+                        let (handed, changeable, tied, put) = Default::default();
+                        left.done.push(Step {
+                            replay: Replay::Never,
+                            handed,
+                            changeable,
+                            tied,
+                            put,
+                            ..step.clone()
+                        });
+                    }
                     continue;
                 }
                 let mut step = step.clone();
@@ -216,7 +230,12 @@ impl Rust {
         let mut released: Vec<(u64, String)> =
             released.chain(later).map(|(run, key)| (run, key.clone())).collect();
         released.retain(|_| !left.leaks);
-        let mut cells: Vec<CellNumber> = left.done.iter().map(|step| step.cell).collect();
+        let mut cells: Vec<CellNumber> = left
+            .done
+            .iter()
+            .filter(|step| step.replay != Replay::Never)
+            .map(|step| step.cell)
+            .collect();
         cells.dedup();
         self.log = Log::default();
         for step in left.done {
@@ -325,6 +344,7 @@ mod tests {
             released: vec![],
             replay: Replay::WithoutEffects,
             reads_clock: false,
+            surroundings: None,
             is_long: false,
             run: 0,
             origin: String::new(),

@@ -191,6 +191,7 @@ impl Rust {
                 put: end.put,
                 replay,
                 reads_clock,
+                surroundings: end.surroundings,
                 is_long,
                 run: self.runs,
                 origin: self.origin.clone(),

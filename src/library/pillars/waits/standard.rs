@@ -119,29 +119,33 @@ fn is_main() -> bool {
 
 /// Decides when one wait gives up. Threads that earlier cells have left running never do.
 struct Wait {
-    may_give_up: bool,
-    is_main: bool,
+    /// The run in which the thread first waited, or `None` for the thread that runs cells.
+    first_run: Option<u64>,
     interrupted: Option<Instant>,
 }
 
 impl Wait {
     fn new() -> Self {
-        let (run, is_main) = (display::run(), is_main());
-        let is_of_cell = is_main || FIRST_RUN.with(|first| *first.get_or_init(|| run) == run);
-        Self { may_give_up: is_of_cell && !thread::panicking(), is_main, interrupted: None }
+        let first_run = (!is_main()).then(|| FIRST_RUN.with(|it| *it.get_or_init(display::run)));
+        Self { first_run, interrupted: None }
+    }
+
+    fn may_give_up(&self) -> bool {
+        self.first_run.is_none_or(|run| run == display::run()) && !thread::panicking()
     }
 
     fn gives_up(&mut self) -> bool {
-        if !self.may_give_up || !interrupt::is_raised() {
+        if !self.may_give_up() || !interrupt::is_raised() {
             self.interrupted = None;
             return false;
         }
-        self.is_main || self.interrupted.get_or_insert_with(Instant::now).elapsed() > PATIENCE
+        self.first_run.is_none()
+            || self.interrupted.get_or_insert_with(Instant::now).elapsed() > PATIENCE
     }
 
     /// How long to wait now, if `left` remains.
     fn slice(&self, left: Duration) -> Duration {
-        if self.may_give_up { left.min(SLICE) } else { left }
+        if self.may_give_up() { left.min(SLICE) } else { left }
     }
 }
 
