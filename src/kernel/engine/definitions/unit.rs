@@ -1,0 +1,46 @@
+//! A unit of the definitions, and the digest that stands for its text.
+
+use crate::parse::words;
+use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+/// A hash that stands for a text.
+pub type Digest = u64;
+
+/// The digest of a value.
+pub fn digest(value: impl Hash) -> Digest {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// The smallest part of the definitions that an edit changes or removes: a member of an inherent `impl`, or any other
+/// definition as a whole.
+#[derive(Debug)]
+pub struct Unit {
+    /// What messages call it.
+    pub name: String,
+    /// The digest of its text, without comments.
+    pub digest: Digest,
+    /// The names that it defines, also inside of it.
+    pub(super) gives: BTreeSet<String>,
+    pub(super) words: BTreeSet<String>,
+    pub(super) calls: BTreeSet<String>,
+}
+
+impl Unit {
+    /// Whether one of these words names it, or the trait that it implements.
+    pub fn is_among(&self, named: &BTreeSet<String>) -> bool {
+        match self.name.split_once(' ') {
+            Some(("impl", rest)) => words(rest).first().is_some_and(|it| named.contains(it)),
+            // Any unknown name may have come from a glob.
+            Some(_) if self.name.contains('*') => true,
+            _ => named.contains(&self.name) || !self.gives.is_disjoint(named),
+        }
+    }
+
+    /// Whether its text names or calls the other unit.
+    pub fn uses(&self, other: &Self) -> bool {
+        self.words.contains(&other.name) || self.calls.contains(&other.name)
+    }
+}
