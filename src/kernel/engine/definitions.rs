@@ -19,6 +19,7 @@ mod interfaces;
 mod misfits;
 mod needs;
 mod placement;
+mod projection;
 mod resets;
 mod scopes;
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! A definition, and the facts that are read from its text.
 
 use super::text::{
-    Member, alias, called_methods, derives_types, form_of, head, members, members_of_trait, named,
-    names_in, parse, plain, signature, types_of, without,
+    Member, alias, called_methods, derives_types, form_of, head, implements_trait, members,
+    members_of_trait, named, names_in, parse, plain, signature, types_of, without,
 };
 use super::unit::Unit;
 use crate::compiler::uses_files_or_env;
@@ -135,6 +135,18 @@ impl Definition {
     pub fn is_expanded(&self) -> bool {
         let is_type = self.item.kind == Kind::Type && self.item.piece.text.contains(['#', '!']);
         is_type || self.item.kind == Kind::MacroCall
+    }
+
+    /// Whether it may implement a trait without being an `impl`: by a macro, or inside a module or a body.
+    pub fn may_hide_impls(&self) -> bool {
+        let text = &self.item.piece.text;
+        match self.item.kind {
+            Kind::Implementation(_) | Kind::Macro | Kind::Import => false,
+            Kind::MacroCall => {
+                text.split('!').next().is_some_and(|it| !it.trim_end().ends_with("data"))
+            }
+            _ => text.contains("impl") && implements_trait(&parse(text)),
+        }
     }
 
     /// Whether conditional compilation may remove it, as in `#[cfg(test)] mod tests { .. }`.

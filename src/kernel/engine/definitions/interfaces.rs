@@ -24,7 +24,7 @@ impl Definitions {
 
     /// Lists of words. A statement that contains all words of a list may mean something else than with the `old` definitions.
     pub fn changes_since(&self, old: &Self) -> Vec<Vec<String>> {
-        let (old, new) = (old.interfaces(), self.interfaces());
+        let (before, old, new) = (old, old.interfaces(), self.interfaces());
         let gone = old.iter().filter(|(text, _)| !new.contains_key(*text));
         let mut changed: Vec<_> =
             gone.chain(new.iter().filter(|(text, _)| !old.contains_key(*text))).collect();
@@ -34,6 +34,9 @@ impl Definitions {
             let names = definition.names().into_iter().chain(&definition.methods);
             lists.extend(names.map(|name| vec![name.clone()]));
             lists.extend(definition.gives.iter().map(|name| vec![(*name).to_owned()]));
+            if old.contains_key(text) {
+                lists.extend(before.implemented_by(definition).into_iter().map(|name| vec![name]));
+            }
             if let Kind::Implementation([names, _]) = &definition.item.kind {
                 // These traits change how a value is captured, borrowed or dropped, without being named.
                 let is_implicit = ["Copy", "Deref", "DerefMut", "Drop"]

@@ -1,6 +1,9 @@
 //! Name resolution for the definitions of a session: which definition a word refers to, and which definitions need which.
 
+mod associated;
+
 use super::definition::{Definition, is_of_type};
+use super::projection::may_project;
 use crate::compiler::uses_files_or_env;
 use crate::library::hex;
 use crate::parse::symbols::Static;
@@ -8,6 +11,7 @@ use crate::parse::{Kind, has_word, words};
 use crate::process::statics::PREFIX;
 use pillars_jupyter::CellNumber;
 use sha2::{Digest, Sha256};
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -57,11 +61,14 @@ pub struct Scopes {
     by_member: BTreeMap<String, Vec<usize>>,
     /// Types whose `derive` may generate more types.
     by_derive: Vec<usize>,
+    /// For each definition, its associated items.
+    implemented: Vec<OnceCell<Option<associated::Implemented>>>,
 }
 
 impl Scopes {
     pub fn new(places: Vec<Place>) -> Self {
         let mut scopes = Self {
+            implemented: places.iter().map(|_| OnceCell::new()).collect(),
             places,
             by_name: BTreeMap::new(),
             by_method: BTreeMap::new(),
@@ -316,47 +323,6 @@ impl Scopes {
         }
     }
 
-    /// The layouts of the associated types and constants that a generic type could reach from a type with this layout, as
-    /// `Peekable<Lexer>` reaches the `Item` of `Lexer`.
-    pub fn associated(&self, at: usize, layout: &Layout) -> BTreeSet<String> {
-        let set = self.places[at].set;
-        let impls: BTreeSet<usize> = self.by_member.values().flatten().copied().collect();
-        let mut open: Vec<usize> =
-            impls.into_iter().filter(|it| self.definition(*it).is_of_trait()).collect();
-        open.retain(|it| !self.places[*it].is_older || self.places[*it].set == set);
-        let (mut named, mut hashes) = (layout.words.clone(), BTreeSet::new());
-        loop {
-            // An `impl` for a type of another crate, or for all types, can be reached from any type.
-            let is_reached = |it: &mut usize| {
-                let header = words(&self.definition(*it).head);
-                let is_type = |at: usize| {
-                    !matches!(self.definition(at).item.kind, Kind::Trait | Kind::Import)
-                };
-                let mut own = header
-                    .iter()
-                    .filter(|word| self.meant(set, word).into_iter().any(is_type))
-                    .peekable();
-                own.peek().is_none()
-                    || own.any(|word| named.contains(word) || self.is_alias(set, word))
-            };
-            let reached: Vec<usize> = open.extract_if(.., is_reached).collect();
-            if reached.is_empty() {
-                return hashes;
-            }
-            for at in reached {
-                for part in &self.definition(at).layout {
-                    let Layout { hash, words, .. } = self.layout(at, &part.text);
-                    named.extend(words);
-                    hashes.insert(hash);
-                }
-            }
-        }
-    }
-
-    fn is_alias(&self, set: Option<usize>, word: &str) -> bool {
-        self.meant(set, word).into_iter().any(|at| self.definition(at).alias.is_some())
-    }
-
     /// Whether a path in `text` that ends in `member` may lead to this `impl`. `Mutex::new` is not the `new` of `Job`.
     fn may_name_member(
         &self,
@@ -388,16 +354,4 @@ pub struct Layout {
     pub may_project: bool,
     /// For the type of a crate, the result of [`Scopes::associated`].
     pub associated: BTreeSet<String>,
-}
-
-/// Generic types that hold their arguments and nothing that a trait derives from them.
-const CONTAINERS: &str = "Arc BTreeMap BTreeSet BinaryHeap Box Cell HashMap HashSet Mutex Option Rc RefCell Result RwLock Vec VecDeque Weak";
-
-/// Whether the text of a type has another generic type than a standard container.
-pub fn may_project(text: &str) -> bool {
-    text.match_indices('<').any(|(at, _)| {
-        let generic =
-            text[..at].trim_end().rsplit(|c: char| !c.is_alphanumeric() && c != '_').next();
-        !CONTAINERS.split(' ').any(|it| Some(it) == generic)
-    })
 }

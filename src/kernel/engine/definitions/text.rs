@@ -76,17 +76,26 @@ const DERIVED: [&str; 16] = [
     "Serialize",
 ];
 
+/// The names of the derive macros in a text.
+pub fn derived(text: &str) -> impl Iterator<Item = &str> {
+    let lists = text.split("#[derive(").skip(1).filter_map(|rest| rest.split(')').next());
+    let paths = lists.flat_map(|list| list.split(','));
+    paths.filter_map(|path| Some(path.rsplit("::").next()?.trim())).filter(|it| !it.is_empty())
+}
+
 /// Whether a type has a `derive` that may generate more types, as `Builder` does.
 pub fn derives_types(text: &str) -> bool {
-    let derived = text.split("#[derive(").skip(1).filter_map(|rest| rest.split(')').next());
-    let mut names = derived.flat_map(|list| list.split(','));
-    let last = |path: &str| path.rsplit("::").next().unwrap_or_default().trim().to_owned();
-    names.any(|path| !path.trim().is_empty() && !DERIVED.contains(&last(path).as_str()))
+    derived(text).any(|name| !DERIVED.contains(&name))
 }
 
 /// Whether the macro `name` in this text expands to items, if the text tells.
 pub fn writes_items(text: &str, name: &str) -> Option<bool> {
     macros(parse(text).syntax()).get(name).copied()
+}
+
+/// Whether there is an `impl` of a trait anywhere in the text.
+pub fn implements_trait(file: &SourceFile) -> bool {
+    file.syntax().descendants().filter_map(ast::Impl::cast).any(|it| it.trait_().is_some())
 }
 
 /// The members of a trait.

@@ -14,7 +14,7 @@ pub fn digest(value: impl Hash) -> Digest {
     hasher.finish()
 }
 
-/// The smallest part of the definitions that an edit changes or removes: a member of an inherent `impl`, or any other
+/// The smallest part of the definitions that an edit changes or removes: a member of an inherent `impl`, a `derive`, or any other
 /// definition as a whole.
 #[derive(Debug)]
 pub struct Unit {

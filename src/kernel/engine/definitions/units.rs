@@ -2,7 +2,7 @@
 
 use super::Definitions;
 use super::definition::Definition;
-use super::text::{form_of, parse};
+use super::text::{derived, form_of, parse};
 pub use super::unit::{Digest, Unit, digest};
 use crate::parse::{Item, Kind, has_word};
 use pillars_jupyter::CellNumber;
@@ -64,7 +64,15 @@ impl Definition {
                 let member = |name: String| Some(self.only(&name)?.as_unit(name));
                 self.members().into_iter().filter_map(member).collect()
             }
-            false => vec![self.as_unit(self.display_name())],
+            false => {
+                // Each `derive` is a unit, so that adding one changes no other.
+                let derived = derived(&self.item.piece.text).filter(|it| *it != "Debug");
+                let of_derive = |it| Unit {
+                    digest: digest((self.display_name(), it)),
+                    ..self.as_unit(self.display_name())
+                };
+                derived.map(of_derive).chain([self.as_unit(self.display_name())]).collect()
+            }
         })
     }
 }
@@ -118,7 +126,12 @@ impl Definitions {
             let is_named =
                 |of: &Definition| of.names().iter().any(|it| mentioned.words.contains(*it));
             let reached = open.extract_if(.., |(of, unit, user)| {
-                user.is_none_or(|user| is_named(user)) && matters(of, unit, &mentioned, &own)
+                let is_hidden = || {
+                    of.item.kind == Kind::MacroCall
+                        && !self.implemented_by(of).is_disjoint(&mentioned.words)
+                };
+                user.is_none_or(|user| is_named(user))
+                    && (matters(of, unit, &mentioned, &own) || is_hidden())
             });
             let reached: Vec<_> = reached.collect();
             if reached.is_empty() {
@@ -130,6 +143,22 @@ impl Definitions {
                 found.push(Reached { kept_for: user.map(|it| it.cell), ..self.reached(of, unit) });
             }
         }
+    }
+
+    /// The user's types and traits for which a definition may hide `impl`s.
+    pub(super) fn implemented_by(&self, of: &Definition) -> BTreeSet<String> {
+        if !of.may_hide_impls() {
+            return BTreeSet::new();
+        }
+        let mut named = of.words.clone();
+        let mut macros: Vec<_> = self.current().filter(|it| it.item.kind == Kind::Macro).collect();
+        while let Some(at) =
+            macros.iter().position(|it| it.names().iter().any(|name| named.contains(*name)))
+        {
+            named.extend(macros.swap_remove(at).words.iter().cloned());
+        }
+        named.retain(|name| name.starts_with(char::is_uppercase) && self.defines(name));
+        named
     }
 
     /// Removes the units with these digests, and returns their names.

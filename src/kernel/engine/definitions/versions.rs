@@ -2,7 +2,8 @@
 //! memory layout is the same.
 
 use super::Definitions;
-use super::scopes::{Layout, may_project};
+use super::projection::may_project;
+use super::scopes::Layout;
 use crate::compiler::CRATE_PREFIX;
 use crate::parse::words;
 use crate::variable::Variables;
