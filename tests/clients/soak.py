@@ -121,10 +121,11 @@ def main():
             touched = chance.choice(numbers) if numbers else None
             change = f"{touched} += 1; " if touched else ""
             if chance.random() < 0.1:
-                reply = session.interrupt(f'println!("begun"); {change}std::thread::sleep(std::time::Duration::from_secs(999));')
+                reply = session.interrupt(f'println!("begun"); {change}std::sync::Barrier::new(2).wait();')
                 reported += forgive(reply["evalue"], session, model, at)
             else:
-                reply = session.interrupt(f'println!("begun"); {change}loop {{ std::hint::black_box(()); }}')
+                wait = "loop { std::hint::black_box(()); }" if at % 2 else "std::thread::sleep(std::time::Duration::from_secs(999));"
+                reply = session.interrupt(f'println!("begun"); {change}{wait}')
                 if touched:
                     model[touched] += 1
             assert reply["ename"] == "Interrupted", (at, reply)
