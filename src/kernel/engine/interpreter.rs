@@ -177,10 +177,14 @@ impl Rust {
             let outdated = self.session.definitions.deps.outdated();
             outdated.split_inclusive('\n').for_each(|sentence| io.stdout(sentence));
         }
+        let attributes = self.session.settings.attributes.clone();
         let parts = &self.with_attributes(expanded.as_ref().unwrap_or(parts), cell, io)?;
         self.session.notebook.running = io.cell_id();
         let ended = self.run_code(parts, cell, replay, io);
-        self.session.notebook.running = None;
+        let has_id = self.session.notebook.running.take().is_some();
+        if has_id && ended.as_ref().is_err_and(|error| error.ename == "CompileError") {
+            self.session.settings.attributes = attributes;
+        }
         ended
     }
 
