@@ -95,12 +95,7 @@ fn an_exported_project_prints_what_its_notebook_prints() {
         ":dep shop = { path = \"shop\" }\nshop::price()",
         "fn main() { println!(\"a whole program\") }",
     ];
-    fs::write(dir.join("a.ipynb"), notebook_of(&cells)).unwrap();
-    expect(&dir, &["run", "--in-place", "a.ipynb"], 0, "");
-    expect(&dir, &["export", "a.ipynb"], 0, "wrote a");
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["run", "--quiet", "--offline", "--target-dir", "target"]);
-    let ran = cargo.current_dir(dir.join("a")).output().unwrap();
+    let ran = run_and_export(&dir, &cells);
     assert_eq!(
         String::from_utf8_lossy(&ran.stdout),
         printed(&dir.join("a.ipynb")),
@@ -265,12 +260,7 @@ fn export_keeps_shadowing_and_guards_that_change_nothing() {
         LOUD,
         "let role = Loud;\nlet role = vec![role];\ndrop(role);\nlet role = 0;",
     ];
-    fs::write(dir.join("a.ipynb"), notebook_of(&cells)).unwrap();
-    expect(&dir, &["run", "--in-place", "a.ipynb"], 0, "");
-    expect(&dir, &["export", "a.ipynb"], 0, "wrote a");
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["run", "--quiet", "--offline", "--target-dir", "target"]);
-    let ran = cargo.current_dir(dir.join("a")).output().unwrap();
+    let ran = run_and_export(&dir, &cells);
     let expected = "(2, 1, [1])\ntrue\n2\n1\n\"abc\"\n1\ndropped\n";
     assert_eq!(printed(&dir.join("a.ipynb")), expected);
     assert_eq!(String::from_utf8_lossy(&ran.stdout), expected, "{}", shown(&ran));
@@ -340,4 +330,14 @@ fn lint_asks_for_the_tags_of_collapsed_cells_and_adds_them() {
     );
     expect(&dir, &["lint", "--fix", "a.ipynb"], 0, "added tags to");
     assert!(fs::read(dir.join("a.ipynb")).unwrap() == fs::read(chapter).unwrap());
+}
+
+/// Runs these cells as `a.ipynb`, exports that notebook, and runs its program.
+fn run_and_export(dir: &std::path::Path, cells: &[&str]) -> std::process::Output {
+    fs::write(dir.join("a.ipynb"), notebook_of(cells)).unwrap();
+    expect(dir, &["run", "--in-place", "a.ipynb"], 0, "");
+    expect(dir, &["export", "a.ipynb"], 0, "wrote a");
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["run", "--quiet", "--offline", "--target-dir", "target"]);
+    cargo.current_dir(dir.join("a")).output().unwrap()
 }

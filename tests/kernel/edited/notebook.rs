@@ -106,12 +106,9 @@ impl Notebook {
         notebook
     }
 
-    /// A number below `bound`, by SplitMix64.
+    /// A number below `bound`.
     pub fn below(&mut self, bound: usize) -> usize {
-        self.state = self.state.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.state ^ (self.state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        ((mixed ^ (mixed >> 31)) % bound as u64) as usize
+        crate::seeds::below(&mut self.state, bound)
     }
 
     /// The names that the part `nth` of the cell `at` can use.

@@ -57,12 +57,9 @@ impl Generator {
         Self { state: seed, is_arbitrary, numbers: 0, scope, scope_before_cell, waiting, cells }
     }
 
-    /// A number below `bound`, by SplitMix64.
+    /// A number below `bound`.
     pub fn below(&mut self, bound: usize) -> usize {
-        self.state = self.state.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.state ^ (self.state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        ((mixed ^ (mixed >> 31)) % bound as u64) as usize
+        crate::seeds::below(&mut self.state, bound)
     }
 
     /// The next cell: one to three new statements, or an earlier cell again.

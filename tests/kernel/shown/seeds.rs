@@ -34,3 +34,11 @@ pub fn set_up_valgrind() -> MutexGuard<'static, ()> {
     assert!(found.is_ok(), "this test needs valgrind: `apt-get install valgrind`");
     turn
 }
+
+/// The next number below `bound`, by SplitMix64.
+pub fn below(state: &mut u64, bound: usize) -> usize {
+    *state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
+    let mixed = (*state ^ (*state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+    ((mixed ^ (mixed >> 31)) % bound as u64) as usize
+}
