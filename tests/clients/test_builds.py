@@ -131,6 +131,15 @@ class Builds(unittest.TestCase):
             in_thread = "std::thread::spawn(|| work(4_000_000)).join().unwrap()"
             self.assertEqual(self.shown(f"data! {{ struct Node; }} {function}", in_thread), "7")
 
+    def test_a_function_that_is_optimised_at_once_leaves_the_others_quick_after_an_edit(self):
+        actor, system = PROBE.rsplit("\n", 1)
+        looping = "fn total(probe: &Probe) -> usize { (0..probe.seen.len()).sum() }"
+        edited = actor.replace("self.seen.insert(from)", "self.seen.insert(from + 1)")
+        self.shown(actor, system, looping, edited, KEEP)
+        self.assertEqual(self.logged("definitions at level 3"), 2)
+        self.assertEqual(self.logged("definitions at level 0"), 4)
+        self.assertEqual(self.shown(CLOCK + IS_QUICK), "false")
+
     def test_a_static_that_a_macro_hides_exists_once(self):
         counter = "static N: std::sync::Mutex<u8> = std::sync::Mutex::new(0); N.lock().unwrap()"
         self.shown(f"macro_rules! counter {{ () => {{{{ {counter} }}}} }}")

@@ -57,7 +57,8 @@ impl Definitions {
         chosen: &BTreeSet<&String>,
         cell: CellNumber,
     ) -> bool {
-        // A crate's imports apply to all its functions, so only crates with the same imports are joined.
+        // A crate's imports apply to all its functions, so only crates with the same imports are joined. Its level of
+        // optimisation does too: one function that must be optimised would delay the quick build of all others.
         let kind = |found: &Crate| {
             let all = found.parts.iter().map(|(_, each)| each);
             let (imports, others): (Vec<_>, Vec<_>) =
@@ -65,7 +66,7 @@ impl Definitions {
             let imports = imports.into_iter().filter(|it| it.may_be_trait()).map(Arc::as_ptr);
             let is_plain = others.iter().all(|it| it.is_plain_function() && it.cell != cell);
             (is_plain && chosen.contains(&found.name))
-                .then(|| (found.with_polars, imports.collect::<Vec<_>>()))
+                .then(|| (found.with_polars, found.may_start_quick(), imports.collect::<Vec<_>>()))
         };
         // Crates with another kind of crate between them get different levels, because joining them would make a cycle.
         let mut levels: BTreeMap<_, (usize, Option<_>)> = BTreeMap::new();
