@@ -15,8 +15,8 @@ const SENSITIVE: [&str; 4] = ["static", "unsafe", "powf", "powi"];
 /// The traits whose methods the simulator calls.
 const HANDLERS: [&str; 3] = ["Actor", "Property", "Replica"];
 
-/// The types through which a function takes one step of a protocol.
-const CONTEXTS: [&str; 3] = ["Context<", "NextSteps<", "Outbox<"];
+/// The types through which a function takes one step of a protocol, or checks an invariant after it.
+const CONTEXTS: [&str; 4] = ["Context<", "NextSteps<", "Outbox<", "&States"];
 
 /// For each function or type, those that it uses.
 type Graph = BTreeMap<String, BTreeSet<String>>;
@@ -161,6 +161,7 @@ mod tests {
         for (code, expected) in [
             ("impl Actor for A { fn on_start() { apply() } } fn apply() { while more() {} }", true),
             ("impl Actor for A { fn on_start() {} } fn apply() { while more() {} }", false),
+            ("fn no_gaps(nodes: &States) -> bool { (1..last(nodes)).all(is_there) }", true),
             ("fn sum(n: u64) -> u64 { (0..n).sum() }", false),
             ("fn nodes() -> Vec<u8> { (0..3).collect() }", true),
             ("fn rest(all: &[u8], n: usize) -> &[u8] { &all[1..n] }", true),
