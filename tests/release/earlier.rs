@@ -94,7 +94,7 @@ fn the_notebooks_of_the_third_version_pass_their_claims_and_give_their_saved_out
 
 #[test]
 fn the_project_and_an_assignment_of_the_third_version_are_graded() {
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/release/test_earlier_course.py");
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/test_earlier_course.py");
     passes(jupyter("python").arg(script).env("EARLIER", files_of(THIRD, "course-third")));
 }
 

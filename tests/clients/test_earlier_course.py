@@ -6,11 +6,9 @@ EARLIER names the folder with that version's files.
 import os
 import pathlib
 import shutil
-import sys
 import tempfile
 import unittest
 
-sys.path.append(str(pathlib.Path(__file__).parents[1] / "clients"))
 from test_nbgrader import Course
 
 NOTEBOOKS = pathlib.Path(os.environ["EARLIER"]) / "notebooks"
