@@ -40,6 +40,23 @@ pub fn pool(servers: usize, load: f64, service: &Distribution, requests: usize, 
     Log((0..requests).map(row).collect())
 }
 
+/// A pool for many quick requests and a few slow ones.
+fn mixed(servers: usize, load: f64, service: &Distribution, seed: u64) -> Log {
+    let (mut chance, mut free) = (Rng::new(seed, 0, "kinds"), vec![0.0_f64; servers]);
+    pool(servers, load, service, 1500, seed).with(|row| {
+        let (path, factor) = if chance.uniform() < 0.8 { ("/item", 0.4) } else { ("/search", 3.4) };
+        let first = free.iter_mut().min_by(|a, b| a.total_cmp(b)).unwrap();
+        row.parts = [0.0, (*first - row.arrival).max(0.0), factor * row.parts[2], 0.0];
+        *first = row.arrival + row.parts[1] + row.parts[2];
+        row.path = path;
+    })
+}
+
+/// Service times that vary by a tenth.
+fn even() -> Distribution {
+    Distribution::erlang(100, SERVICE)
+}
+
 fn usual(seed: u64) -> Log {
     pool(4, 0.75, &shapes()[0], 1500, seed)
 }
@@ -247,6 +264,39 @@ fn a_quick_kind_that_waits_its_turn_stays_in() {
     let fit =
         pool(100, 0.05, &shapes()[0], 1500, 3).bypassed(0.3, "/ping", 0.001, 3).responses().fit();
     assert!(!finds!(fit, Finding::Bypass { .. }), "{fit}");
+}
+
+/// The slow kind alone seems to queue for fewer servers, which the quick kind then seems to overtake.
+#[test]
+fn a_quick_kind_that_shares_a_large_pool_with_a_slow_one_stays_in() {
+    for seed in 0..100 {
+        let (servers, load) = [(8, 0.7), (16, 0.85)][seed as usize % 2];
+        let fit = mixed(servers, load, &even(), seed).responses().fit();
+        assert!(!fit.summary().contains("`/item`"), "seed {seed}: {fit}");
+    }
+}
+
+#[test]
+fn requests_that_reach_the_pool_in_the_same_millisecond_add_no_server() {
+    mostly(pools().map(|(log, servers, seed)| {
+        let log = log.slow_headers(&Distribution::exponential(0.03), seed).with(|row| {
+            row.arrival = 1_772_442_000.0 + row.arrival / 10.0;
+            row.parts = row.parts.map(|part| part / 10.0);
+        });
+        validates(&log.passed_on(), servers)
+    }));
+}
+
+#[test]
+fn health_checks_do_not_misplace_the_time_outside_the_pool() {
+    let outside = Distribution::exponential(0.03);
+    mostly((0..12).flat_map(|seed| {
+        let (log, mut chance) = (pool(8, 0.7, &even(), 1500, seed), Rng::new(seed, 0, "downloads"));
+        let before = log.clone().slow_headers(&outside, seed);
+        let after = log.with(|row| row.parts[3] = outside.sample(&mut chance));
+        [before, after]
+            .map(|log| validates(&log.bypassed(0.08, "/health", 0.001, seed).passed_on(), 8))
+    }));
 }
 
 #[test]

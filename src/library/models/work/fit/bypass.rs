@@ -5,7 +5,7 @@
 //! never makes a queue look longer. So the slow requests show the servers, and the servers show
 //! which of the quick requests have overtaken the queue.
 
-use super::goodness_of_fit::mean;
+use super::goodness_of_fit::{UNUSUAL, contrast, mean};
 use super::labels::Labels;
 use super::request::Request;
 use super::requests::LEAST;
@@ -27,6 +27,14 @@ const CLEARLY: f64 = 3.0;
 
 /// The orderliness from which a queue is evident. It is high, because the search tries many pools.
 const EVIDENT: f64 = 8.0;
+
+/// The score from which longer response times show a queue. It is high, because a queue that is only
+/// chance would cost the fit all quick kinds, which may be most of the traffic.
+const STRIKING: f64 = 4.0;
+
+/// The share of a queue's wait by which a kind must slow down to have stood in it. A busy machine
+/// slows down its health checks too, but by far less.
+const FELT: f64 = 0.1;
 
 /// The smallest number of requests of a kind that is judged as a whole.
 const KIND: usize = 5;
@@ -104,7 +112,7 @@ fn overtakes(request: &Request, wait: f64, tolerance: f64) -> bool {
 }
 
 /// Marks the requests of the kinds that bypass the pool as a whole. The slow kinds show the servers,
-/// and a quick kind bypasses them if it overtakes nearly every queue that would have delayed it much.
+/// and a quick kind bypasses them if it passes their queues and does not wait in them.
 pub fn by_kind(
     requests: &[Request],
     tolerance: f64,
@@ -125,7 +133,8 @@ pub fn by_kind(
         return vec![false; requests.len()];
     }
     let Pool { servers, is_evident, .. } = Pool::of(&slow, tolerance, given);
-    if !is_evident && given != Some(servers) && !shows_a_queue(&slow, servers, tolerance) {
+    if !is_evident && given != Some(servers) && !shows_a_queue(&slow, servers, tolerance, STRIKING)
+    {
         return vec![false; requests.len()];
     }
     let unseen = |it: &Request| Request {
@@ -133,13 +142,34 @@ pub fn by_kind(
         ..*it
     };
     let waits = implied_waits(&requests.iter().map(unseen).collect::<Vec<_>>(), servers);
-    let mut counts = vec![[0, 0]; kinds.names.len()];
+    let mut own = vec![vec![]; kinds.names.len()];
     for (it, wait) in requests.iter().zip(waits) {
-        if is_quick(it) && !it.response.is_nan() && wait > 2.0 * took(it) + tolerance {
-            counts[kind(it)][usize::from(overtakes(it, wait, tolerance))] += 1;
+        if is_quick(it) && !it.response.is_nan() {
+            own[kind(it)].push((*it, wait));
         }
     }
-    requests.iter().map(|it| counts[kind(it)][1] > 4 * counts[kind(it)][0]).collect()
+    let bypasses: Vec<bool> = own
+        .iter()
+        .map(|own| passes_queues(own, tolerance) && !has_waited(own, tolerance))
+        .collect();
+    requests.iter().map(|it| bypasses[kind(it)]).collect()
+}
+
+/// Whether a kind overtakes nearly every queue that would have delayed it much. `kind` has its
+/// requests, each with the wait that the slow kinds imply.
+fn passes_queues(kind: &[(Request, f64)], tolerance: f64) -> bool {
+    let took = mean(kind.iter().map(|(it, _)| it.response));
+    let delayed = kind.iter().filter(|(_, wait)| *wait > 2.0 * took + tolerance);
+    mean(delayed.map(|(it, wait)| f64::from(overtakes(it, *wait, tolerance)))) > 0.8
+}
+
+/// Whether a kind takes longer when it meets a queue. Then it uses the pool, even if it seems to
+/// overtake: the slow kinds alone rarely fill a large pool, and so show too few servers.
+fn has_waited(kind: &[(Request, f64)], tolerance: f64) -> bool {
+    let queued = || kind.iter().filter(|(_, wait)| *wait > tolerance);
+    let slowing = contrast(kind.iter().map(|(it, wait)| (*wait > tolerance, it.response)));
+    let delay = mean(queued().map(|(it, _)| it.response)) * (1.0 - 1.0 / slowing.ratio);
+    slowing.score > UNUSUAL && delay > FELT * mean(queued().map(|(_, wait)| *wait))
 }
 
 /// Marks the quick requests that bypass the pool. One that found a free server may have used it or

@@ -122,7 +122,7 @@ impl Model {
         let servers = log
             .servers
             .unwrap_or_else(|| servers_by_ends(&self.requests, log.tolerance(), f64::MIN));
-        self.is_bound = !shows_a_queue(&self.requests, servers, log.tolerance());
+        self.is_bound = !shows_a_queue(&self.requests, servers, log.tolerance(), UNUSUAL);
         let waits = implied_waits(&self.requests, servers);
         for (request, wait) in self.requests.iter_mut().zip(waits) {
             if !request.response.is_nan() {

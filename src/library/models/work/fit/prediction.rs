@@ -1,7 +1,7 @@
 //! Predictions for requests that a model has not seen, beside what happened to them.
 
 use super::finding::Finding;
-use super::goodness_of_fit::{mean, quantile};
+use super::goodness_of_fit::{UNUSUAL, mean, quantile};
 use super::model::{Model, NEGLIGIBLE, delay, unexplained};
 use super::replay::{Load, Outcome, Predicted};
 use super::request::Request;
@@ -362,7 +362,7 @@ impl Evidence {
             };
             evidence.waiting += waits[unseen..].iter().filter(|wait| **wait > least).count();
             evidence.is_exact &= match log.logged {
-                Logged::Responses => shows_a_queue(period, *servers, log.tolerance()),
+                Logged::Responses => shows_a_queue(period, *servers, log.tolerance(), UNUSUAL),
                 _ => unexplained(log, period, *servers, delay) < 0.1,
             };
         }

@@ -14,6 +14,9 @@ pub const LEAST: usize = 50;
 /// The units to which logs round times, in seconds.
 const UNITS: [f64; 5] = [60.0, 1.0, 0.1, 0.01, 0.001];
 
+/// The error of arithmetic with Unix times, which are accurate to a fraction of a microsecond.
+const NOISE: f64 = 1e-6;
+
 /// The largest resolution at which the order of events is still known, in mean service times.
 const SHARP: f64 = 0.25;
 
@@ -109,9 +112,17 @@ impl Requests {
     }
 
     /// The requests in the order of their arrival, which is counted from the first.
-    pub fn ordered(mut all: Vec<Request>) -> Vec<Request> {
+    pub fn ordered(&self, mut all: Vec<Request>) -> Vec<Request> {
         let first = all.iter().map(|request| request.arrival).fold(f64::INFINITY, f64::min);
         all.iter_mut().for_each(|request| request.arrival -= first);
+        // Arrivals that were computed from other times differ by noise where the log has a tie.
+        let noise = NOISE.min(0.001 * self.resolution);
+        let mut times: Vec<f64> = all.iter().map(|request| request.arrival).collect();
+        sort_numbers(&mut times);
+        times.dedup_by(|later, earlier| *later - *earlier <= noise);
+        for request in &mut all {
+            request.arrival = times[times.partition_point(|time| *time <= request.arrival) - 1];
+        }
         // Of requests with the same logged time, the one that was served first has come first.
         let turn = |it: &Request| if it.wait.is_nan() { it.response } else { it.wait };
         all.sort_by(|a, b| a.arrival.total_cmp(&b.arrival).then(turn(a).total_cmp(&turn(b))));
@@ -120,7 +131,7 @@ impl Requests {
 
     /// Replaces the requests, and what follows from them.
     pub fn replace(&mut self, all: Vec<Request>) {
-        self.all = Self::ordered(all);
+        self.all = self.ordered(all);
         let served = || self.all.iter().filter(|request| !request.is_abandoned);
         let services = served().filter(|request| !request.service.is_nan()).count();
         let responses = served().filter(|request| !request.response.is_nan()).count();
@@ -221,8 +232,7 @@ fn separate_outside_time(requests: &mut [Request]) {
 
 /// The largest usual unit of which all times are multiples, or 0.
 fn unit_of(times: &[f64]) -> f64 {
-    // Unix times are accurate to a fraction of a microsecond.
     let is_whole =
-        |unit: &f64| times.iter().all(|time| (time - (time / unit).round() * unit).abs() < 1e-6);
+        |unit: &f64| times.iter().all(|time| (time - (time / unit).round() * unit).abs() < NOISE);
     UNITS.into_iter().find(is_whole).unwrap_or(0.0)
 }

@@ -12,6 +12,7 @@ use super::requests::{LEAST, Logged, Requests};
 use super::runs;
 use super::servers::busy_at_starts;
 use pillars_core::number::{grouped, short};
+use pillars_core::sorting::SharedSort as _;
 
 /// The share of all response time from which one backend is the system, and the others are asides.
 const MAIN: f64 = 0.9;
@@ -37,6 +38,11 @@ pub fn narrowed(place: &str, source: &RequestLog) -> Requests {
     it.join_runs(is_one);
     it.log.scope.may_hide_queues = it.log.logged == Logged::Responses;
     it.log
+}
+
+fn with_mark(requests: &[Request], marks: &[bool], mark: bool) -> Vec<Request> {
+    let chosen = requests.iter().zip(marks).filter(|(_, own)| **own == mark);
+    chosen.map(|(request, _)| *request).collect()
 }
 
 struct Narrowing<'a> {
@@ -136,11 +142,19 @@ impl Narrowing<'_> {
         }
         let mut later = self.log.all.clone();
         later.iter_mut().for_each(|request| request.delay_by(request.outside));
-        let later = Requests::ordered(later);
-        let servers = |requests| self.pool(requests).map(|pool| pool.servers);
-        if self.log.is_sharp() && servers(&later) <= servers(&self.log.all) {
+        // Of those that reach the pool together and log the same wait, the first to end has come first.
+        later.order_by(|a, b| a.response.total_cmp(&b.response));
+        let later = self.log.ordered(later);
+        if self.log.is_sharp() && self.servers(&later) <= self.servers(&self.log.all) {
             self.log.replace(later);
         }
+    }
+
+    /// The number of servers behind these requests, without the kinds that bypass them.
+    fn servers(&self, requests: &[Request]) -> Option<usize> {
+        let by_kind = |kinds| bypass::by_kind(requests, self.log.tolerance(), None, kinds);
+        let marks = self.source.kinds.as_ref().map_or_else(|| vec![false; requests.len()], by_kind);
+        self.pool(&with_mark(requests, &marks, false)).map(|pool| pool.servers)
     }
 
     /// A proxy that passes every request on logs no wait, and the backend's queue counts as service.
@@ -151,7 +165,7 @@ impl Narrowing<'_> {
         let passed_on =
             |it: &Request| Request { arrival: it.arrival + it.wait, response: it.service, ..*it };
         let served = busiest(&self.log.all).iter().filter(|it| !(it.wait + it.service).is_nan());
-        let behind = Requests::ordered(served.map(passed_on).collect());
+        let behind = self.log.ordered(served.map(passed_on).collect());
         let has_queue = self.pool(&behind).is_some_and(|pool| pool.is_evident);
         // Waits of 0 tell something only if the given servers always had room.
         let has_waits = self.log.all.iter().any(|it| it.wait > 1.5 * self.log.resolution);
@@ -213,10 +227,7 @@ impl Narrowing<'_> {
 
     /// Removes the marked requests and returns them, unless too few would remain.
     fn remove(&mut self, marks: &[bool]) -> Vec<Request> {
-        let [kept, marked] = [false, true].map(|mark| {
-            let part = self.log.all.iter().zip(marks).filter(|(_, own)| **own == mark);
-            part.map(|(request, _)| *request).collect::<Vec<_>>()
-        });
+        let [kept, marked] = [false, true].map(|mark| with_mark(&self.log.all, marks, mark));
         if marked.is_empty() || kept.iter().filter(|it| it.response > 0.0).count() < LEAST {
             return vec![];
         }

@@ -1,6 +1,6 @@
 //! What the starts and ends of requests tell about the servers.
 
-use super::goodness_of_fit::{Contrast, UNUSUAL, contrast, mean, moments, quantile};
+use super::goodness_of_fit::{Contrast, contrast, mean, moments, quantile};
 use super::request::Request;
 use pillars_core::sorting::{SharedSort as _, sort_numbers};
 use std::cmp::Reverse;
@@ -135,11 +135,12 @@ impl Explanation {
 }
 
 /// Whether the requests that found all of these servers busy have really waited. Where there is a
-/// server for everyone, a few requests fit a smaller number by chance.
-pub fn shows_a_queue(requests: &[Request], servers: usize, tolerance: f64) -> bool {
+/// server for everyone, a few requests fit a smaller number by chance. Longer response times count as
+/// evidence from the given `score` on.
+pub fn shows_a_queue(requests: &[Request], servers: usize, tolerance: f64, score: f64) -> bool {
     let read = Explanation::of(requests, servers, tolerance);
     !read.needs_more_servers()
-        && (read.responses.score > UNUSUAL || orderliness(requests, servers, tolerance) > 4.0)
+        && (read.responses.score > score || orderliness(requests, servers, tolerance) > 4.0)
 }
 
 /// How many more requests keep the order of a queue for these servers than chance would have it.
