@@ -4,6 +4,7 @@
 //! prints. A message is [`MARK`], a JSON object and a line feed. Outside a notebook (without
 //! `PILLARS_CELL` in the environment) the plain text is printed instead.
 
+pub(crate) mod motion;
 pub(crate) mod player;
 
 use crate::{layout, style};

@@ -2,21 +2,16 @@
 //! no kernel that could draw them.
 
 use super::Bundle;
+use super::motion::{self, WITHOUT_SCRIPTS, packed};
 use crate::text::{escape, with_collapsed_hint};
 use base64::{Engine, engine::general_purpose::STANDARD};
-use flate2::{Compression, write::ZlibEncoder};
 use serde_json::{Value, json};
-use std::io::Write;
 
 const SCRIPT: &str = include_str!("player.js");
 
 /// The prefix of an embedded SVG image. Such images are decoded before compression, because similar drawings no longer
 /// look similar in base64.
 const DRAWING: &str = "data:image/svg+xml;base64,";
-
-/// Stands below the still figure. JupyterLab runs no scripts in the saved outputs of a notebook that it does not trust.
-const WITHOUT_SCRIPTS: &str = "<p class=\"pillars-still\" style=\"font-size:90%;opacity:.8\">This figure has controls, which \
-                               appear when you run the cells up to this one.</p>";
 
 /// An output whose steps readers can go through.
 pub fn stepped(bundle: &Bundle) -> Bundle {
@@ -27,15 +22,19 @@ pub fn stepped(bundle: &Bundle) -> Bundle {
 /// An output that shows the run for the current positions of the controls. `runs` has one entry for each combination of
 /// positions, with the last control changing fastest. `still` is shown where scripts do not run.
 pub fn played(controls: &[Value], runs: &[Vec<String>], still: Bundle) -> Bundle {
-    let runs: Vec<Vec<String>> =
-        runs.iter().map(|run| run.iter().map(|step| with_plain_drawings(step)).collect()).collect();
+    let mut scripts = vec![];
+    let shown = motion::without_scripts(&page(&still), &mut scripts);
+    let mut frame = |html: &String| with_plain_drawings(&motion::bare(html, &mut scripts));
+    let runs: Vec<Vec<String>> = runs.iter().map(|run| run.iter().map(&mut frame).collect()).collect();
     let packed = packed(&json!({ "controls": controls, "runs": runs }).to_string());
     let script: Vec<&str> =
         SCRIPT.lines().map(str::trim).filter(|line| !line.starts_with("//")).collect();
     let html = format!(
-        "<div><div>{}{WITHOUT_SCRIPTS}</div><script>({})(document.currentScript.parentElement,\"{packed}\")</script></div>",
-        page(&still),
-        script.join("\n")
+        "<div><div class=\"pillars-explored\">{}{WITHOUT_SCRIPTS}</div>\
+         <script>({})(document.currentScript.parentElement,\"{packed}\")</script></div>{}",
+        shown.replace(WITHOUT_SCRIPTS, ""),
+        script.join("\n"),
+        scripts.concat()
     );
     still.with("text/html", with_collapsed_hint(&html))
 }
@@ -59,13 +58,6 @@ fn with_plain_drawings(html: &str) -> String {
         }
     }
     plain
-}
-
-fn packed(text: &str) -> String {
-    let mut encoder = ZlibEncoder::new(vec![], Compression::best());
-    // Writing to memory does not fail.
-    let bytes = encoder.write_all(text.as_bytes()).and_then(|()| encoder.finish());
-    STANDARD.encode(bytes.unwrap_or_default())
 }
 
 #[cfg(test)]

@@ -1,0 +1,78 @@
+// The element of HTML that shows a film.
+import { Controls } from "./controls.js";
+import { html } from "./elements.js";
+
+/**
+ * Where the reader was in the picture that an element last held. A slider of `explore` replaces the picture, and the
+ * new one goes on from there.
+ * @type {WeakMap<Element, Controls>}
+ */
+const earlier = new WeakMap();
+
+/** @param {string} packed */
+async function unpack(packed) {
+  const bytes = Uint8Array.from(atob(packed), (character) => character.charCodeAt(0));
+  return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate"))).json();
+}
+
+/**
+ * @param {Controls} controls
+ * @param {Controls | undefined} before
+ */
+function goOn(controls, before) {
+  if (!before?.scene || !controls.scene) return;
+  controls.speed.value = before.speed.value;
+  controls.go(Math.round((before.position / Math.max(1, before.scene.last)) * controls.scene.last));
+  if (before.isPlaying) controls.toggle();
+}
+
+/**
+ * Defines the element. `begin` makes a scene of a film, and gives it to the controls.
+ * @template Film
+ * @param {string} tag
+ * @param {string} style
+ * @param {(film: Film, controls: Controls, host: HTMLElement) => void} begin
+ */
+export function define(tag, style, begin) {
+  if (customElements.get(tag)) return;
+
+  class MovingPicture extends HTMLElement {
+    controls = new Controls();
+    hasBegun = false;
+    sight = new IntersectionObserver((seen) => this.controls.setVisible(seen[seen.length - 1].isIntersecting));
+    // The layout changes the height, so it waits for the next frame.
+    size = new ResizeObserver(() => requestAnimationFrame(() => this.fit()));
+
+    async connectedCallback() {
+      this.sight.observe(this);
+      this.size.observe(this);
+      if (this.hasBegun) return;
+      this.hasBegun = true;
+      const frame = this.closest(".pillars-explored");
+      const film = await unpack(this.dataset.film ?? "");
+      // JupyterLab leaves the keys to an element that has this.
+      this.dataset.lmSuppressShortcuts = "true";
+      // The shadow keeps out the page's styles and its typesetting of formulas. The slot has the still, for print.
+      this.attachShadow({ mode: "open" }).append(html("style", {}, style), this.controls.element, html("slot"));
+      this.classList.toggle("has-still", this.children.length > 0);
+      begin(film, this.controls, this);
+      if (frame && frame.querySelector(tag) === this) {
+        goOn(this.controls, earlier.get(frame));
+        earlier.set(frame, this.controls);
+      }
+      this.fit();
+    }
+
+    disconnectedCallback() {
+      this.sight.disconnect();
+      this.size.disconnect();
+      this.controls.setVisible(false);
+    }
+
+    fit() {
+      const width = this.controls.element.clientWidth;
+      if (width !== this.controls.width) this.controls.resize(width);
+    }
+  }
+  customElements.define(tag, MovingPicture);
+}
