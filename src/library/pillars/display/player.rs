@@ -25,7 +25,8 @@ pub fn played(controls: &[Value], runs: &[Vec<String>], still: Bundle) -> Bundle
     let mut scripts = vec![];
     let shown = motion::without_scripts(&page(&still), &mut scripts);
     let mut frame = |html: &String| with_plain_drawings(&motion::bare(html, &mut scripts));
-    let runs: Vec<Vec<String>> = runs.iter().map(|run| run.iter().map(&mut frame).collect()).collect();
+    let runs: Vec<Vec<String>> =
+        runs.iter().map(|run| run.iter().map(&mut frame).collect()).collect();
     let packed = packed(&json!({ "controls": controls, "runs": runs }).to_string());
     let script: Vec<&str> =
         SCRIPT.lines().map(str::trim).filter(|line| !line.starts_with("//")).collect();

@@ -35,6 +35,8 @@ pub(super) struct Design {
     pub variants: &'static [&'static str],
     pub object: Arc<dyn Object>,
     pub invariants: Vec<(&'static str, Condition)>,
+    /// The names of some invariants, each with a sentence that says what it means.
+    pub meanings: Vec<(&'static str, String)>,
     pub pledges: Pledges,
     pub answers_every_call: bool,
     /// Whether a level of liveness has been chosen that requires progress.

@@ -5,7 +5,7 @@ use super::io::Output;
 use super::node::Node;
 use super::roles::Roles;
 use super::step::{Action, Ending, Step};
-use crate::cluster::{Arrow, During, LocalEvent, SpaceTime, brief};
+use crate::cluster::{Arrow, During, LocalEvent, SpaceTime, arrow_label, brief};
 use pillars_core::sorting::SharedSort as _;
 
 /// The part of a step that a request or a reply takes between a client and its node.
@@ -72,10 +72,13 @@ impl Drawing {
     }
 
     /// Draws what leaves a node. `client` is the client that gets it, if one does.
-    pub fn output(&mut self, design: &Design, from: usize, output: &Output, client: Option<usize>) {
+    pub fn output(&mut self, design: &Design, node: &Node, output: &Output, client: Option<usize>) {
+        let from = node.number();
         let label = match output {
             Output::Send(to, message) => {
-                let (to, sent, label) = (*to, self.time, brief(format!("{message:?}")));
+                let label =
+                    arrow_label(&format!("{message:?}"), &node.program.message_label(message));
+                let (to, sent) = (*to, self.time);
                 self.arrows.push(self.drawn.messages.len());
                 let arrow = Arrow { from, sent, to, arrived: None, lost: None, label };
                 return self.drawn.messages.push(arrow);

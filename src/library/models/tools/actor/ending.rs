@@ -74,6 +74,7 @@ impl World<'_> {
     /// Takes steps without faults, until the nodes rest, repeat themselves or are `done`, or `most` have been taken.
     pub fn settle(&mut self, most: usize, done: impl Fn(&Self) -> bool) -> Ending {
         self.random = Some(Rng::new(0, self.number as u64, "settle"));
+        self.cut_off.clear();
         let (mut known, mut busy) = (BTreeMap::new(), 0);
         let mut ending = Ending::Late;
         for _ in 0..most {

@@ -66,8 +66,16 @@ pub trait Actor: Payload {
     /// Handles a message from the node with the number `from`, or one of the node's own timers.
     fn on_message(&mut self, from: usize, message: Self::Message, cx: &mut Context<Self>);
 
-    /// The state of the node for diagrams, such as "leader, term 3". By default it is empty.
+    /// The state of the node for pictures, such as "leader, term 3". The part before the first comma
+    /// is written in bold and gives the node its colour. By default the label is empty, and a picture
+    /// shows the short fields that change in the run.
     fn label(&self) -> String {
+        String::new()
+    }
+
+    /// A few words for a message or a timer in pictures, such as "vote". By default it is empty, and a
+    /// picture shows the name of the message and its first fields.
+    fn message_label(_message: &Self::Message) -> String {
         String::new()
     }
 

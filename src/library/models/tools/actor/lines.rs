@@ -1,7 +1,7 @@
 //! Reads the lines of a schedule.
 
 use super::links::{Fate, Letter};
-use super::step::{Action, CALM, Ending, Given, LATE, LOOP, REST, SHORT_LOOP, Step};
+use super::step::{Action, CALM, CUTS, Ending, Given, HEALS, LATE, LOOP, REST, SHORT_LOOP, Step};
 use super::world::World;
 use crate::cluster::Request;
 
@@ -14,6 +14,9 @@ impl World<'_> {
         let text = text.as_str();
         if let Some(action) = of_no_node(text)? {
             return Ok(Some(Step::new(0, action)));
+        }
+        if let Some(names) = text.strip_prefix(CUTS) {
+            return Ok(Some(Step::new(0, Action::Cut(self.nodes_named(names)?))));
         }
         let (node, rest) = self.node_at(text, " ")?;
         let action = match rest.split_whitespace().collect::<Vec<_>>()[..] {
@@ -97,8 +100,12 @@ impl World<'_> {
         let Some(names) = rest.strip_prefix(" among ") else {
             return rest.is_empty().then(|| Ok((0..self.nodes.len()).collect()));
         };
+        Some(self.nodes_named(names))
+    }
+
+    fn nodes_named(&self, names: &str) -> Result<Vec<usize>, String> {
         let node = |name: &str| Ok(self.node_at(&format!("{},", name.trim()), ",")?.0);
-        Some(names.split(',').map(node).collect())
+        names.split(',').map(node).collect()
     }
 
     /// The next step while all messages arrive within a group: a sync, or else the oldest message in flight.
@@ -106,7 +113,7 @@ impl World<'_> {
         let sync = group.iter().find(|node| self.nodes[**node].is_syncing);
         sync.map(|node| Step::new(*node, Action::Sync)).or_else(|| {
             let is_within = |it: &&Letter| group.contains(&it.from) && group.contains(&it.to);
-            let mut letters = self.letters.iter().filter(is_within);
+            let mut letters = self.letters.iter().filter(is_within).filter(|it| self.is_linked(it));
             letters.find(|it| it.is_in_flight() && self.nodes[it.to].is_up).map(Step::receiving)
         })
     }
@@ -165,6 +172,7 @@ fn of_no_node(text: &str) -> Result<Option<Action>, String> {
         (REST, _) => Action::End(Ending::Rest),
         (LATE, _) => Action::End(Ending::Late),
         (CALM, _) => Action::Calm,
+        (HEALS, _) => Action::Cut(vec![]),
         _ => return Ok(None),
     }))
 }

@@ -25,6 +25,7 @@ mod pledge;
 mod printing;
 mod program;
 mod promises;
+mod recorded;
 mod replay;
 mod roles;
 mod search;
@@ -55,7 +56,9 @@ pub use states::States;
 pub use system::System;
 pub use transactions::{Committed, Transaction, TransactionSpec};
 pub use value::Payload;
-pub use views::{NodeView, StepView};
+pub use views::StepView;
+
+pub use crate::cluster::NodeView;
 
 pub(crate) use examined::Walking;
 pub(crate) use pledge::EVERY_CALL;

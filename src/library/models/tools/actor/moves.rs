@@ -45,6 +45,8 @@ pub enum StepKind {
     Restart,
     /// Time passes.
     Wait,
+    /// A partition begins, changes or heals.
+    Cut,
 }
 
 impl World<'_> {

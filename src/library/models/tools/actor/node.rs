@@ -165,6 +165,15 @@ impl Node {
         self.earliest(name).map(|at| &self.timers[at])
     }
 
+    /// The text of a timer in pictures. Those of a replica are only numbers, and have none.
+    pub(super) fn timer_text(&self, timer: &Value) -> String {
+        if self.is_persistent() {
+            return String::new();
+        }
+        let label = self.program.message_label(timer);
+        if label.is_empty() { timer.line() } else { label }
+    }
+
     /// The name of the timer that is due first, and its time on the monotonic clock.
     pub fn next_timer(&self) -> Option<(u64, f64)> {
         let timers = self.timers.iter().map(|timer| (timer.name, timer.deadline));

@@ -25,6 +25,7 @@ pub(super) trait Program: Send + Sync {
     fn shown(&self) -> &dyn Debug;
     fn encode(&self, out: &mut Vec<u8>);
     fn label(&self) -> String;
+    fn message_label(&self, message: &Value) -> String;
     fn log(&self) -> (usize, Vec<LogEntry>);
 
     fn check(&self, _setting: Setting) {}
@@ -71,6 +72,10 @@ impl<A: Actor> Program for Acting<A> {
 
     fn label(&self) -> String {
         self.0.label()
+    }
+
+    fn message_label(&self, message: &Value) -> String {
+        A::message_label(&message.expect())
     }
 
     fn log(&self) -> (usize, Vec<LogEntry>) {
@@ -136,6 +141,10 @@ impl<R: DataReplica> Program for Replicating<R> {
 
     fn label(&self) -> String {
         self.0.label()
+    }
+
+    fn message_label(&self, message: &Value) -> String {
+        R::message_label(&message.expect())
     }
 
     fn log(&self) -> (usize, Vec<LogEntry>) {

@@ -18,6 +18,19 @@ impl<O: Service> System<O> {
         self.changed(|design| design.invariants.push((name, Arc::new(holds))))
     }
 
+    /// Says in a sentence what the latest [`invariant`](System::invariant) means, such as "No two
+    /// nodes lead the same term." A counterexample begins with that sentence.
+    ///
+    /// # Panics
+    /// If the system has no invariant.
+    #[track_caller]
+    pub fn meaning(self, sentence: &str) -> Self {
+        let Some(&(name, _)) = self.design.invariants.last() else {
+            panic!("System::meaning: the system has no invariant yet; call meaning after invariant")
+        };
+        self.changed(|design| design.meanings.push((name, sentence.to_owned())))
+    }
+
     /// Promises that a condition holds at some moment of some run. A check in which it never does is
     /// empty, and does not hold. So "a node is inside" guards the invariant "at most one node is inside"
     /// against a protocol that lets nobody in.

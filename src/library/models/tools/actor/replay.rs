@@ -2,13 +2,13 @@
 
 use super::design::Design;
 use super::ledger::{Entry, Ledger};
-use super::moves::NextStep;
+use super::moves::{NextStep, StepKind};
 use super::node::Node;
 use super::states::States;
 use super::step::{Action, Ending, Step};
-use super::views::{NodeView, StepView};
+use super::views::StepView;
 use super::world::World;
-use crate::cluster::{Broken, SpaceTime};
+use crate::cluster::{Broken, FaultKind, NodeView, SpaceTime};
 use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
@@ -27,6 +27,7 @@ const MOST: usize = 2_000;
 /// | `node 0 times out: Election` | a timer fires |
 /// | `node 0 syncs` | the sync that the node waits for completes |
 /// | `node 0 crashes`, `node 0 crashes and loses 1 unsynced write`, `node 0 restarts` | faults |
+/// | `the network cuts off node 0, node 1`, `the network heals` | a partition: messages between these nodes and the others wait until it heals |
 /// | `all messages arrive`, `all messages arrive among node 0, node 2` | messages arrive in order and syncs complete, until none is left |
 /// | `10 ms pass` | clocks advance; they also do when a timer fires |
 /// | `the faults are over` | no fault may follow, and later requests must succeed |
@@ -44,12 +45,13 @@ pub struct Replay {
     pub(super) design: Arc<Design>,
     /// The starts of all nodes, and then the other steps.
     pub(super) steps: Vec<Step>,
-    lines: Vec<String>,
+    pub(super) lines: Vec<String>,
     printed: Vec<String>,
     pub(super) nodes: Vec<Node>,
     pub(super) ledger: Ledger,
     broken: Option<Broken>,
     stopped: Option<String>,
+    cut_off: Vec<usize>,
     /// A step in which a timer has not waited for a message, against the system's assumption.
     haste: Option<usize>,
     drawn: SpaceTime,
@@ -109,7 +111,7 @@ impl Replay {
                 break;
             }
         }
-        let World { nodes, ledger, steps, breach, drawing, latest, .. } = world;
+        let World { nodes, ledger, steps, breach, drawing, latest, cut_off, .. } = world;
         let lines = taken.into_iter().zip(&steps).map(|(line, step)| line + &step.given.text());
         let step = steps.len().saturating_sub(nodes.len()) as u64;
         Self {
@@ -121,6 +123,7 @@ impl Replay {
             ledger,
             broken: breach.map(|(property, what)| Broken { property, what, at: step as f64, step }),
             stopped,
+            cut_off,
             haste: latest.haste,
             drawn: drawing.map(|it| it.finish()).unwrap_or_default(),
         }
@@ -176,6 +179,37 @@ impl Replay {
     /// The steps that are possible next, node by node. There are none after a broken promise.
     pub fn possible(&self) -> Vec<NextStep> {
         World::after(&self.design, &self.steps, false).possible()
+    }
+
+    /// The step that moves a node to the other side of the partition, or begins one, if that is
+    /// possible next. [`possible`](Replay::possible) does not list such steps.
+    pub fn cut(&self, node: usize) -> Option<NextStep> {
+        let mut nodes = self.cut_off.clone();
+        match nodes.contains(&node) {
+            true => nodes.retain(|it| *it != node),
+            false => nodes.push(node),
+        }
+        nodes.sort_unstable();
+        let is_over = self.steps.iter().any(|it| matches!(it.action, Action::Calm));
+        let may_cut = self.design.fuzzer.allows(FaultKind::Partition) && !is_over;
+        let has_two_sides = node < self.nodes.len() && nodes.len() < self.nodes.len();
+        let line = || Step::new(0, Action::Cut(nodes)).text(&self.design);
+        (may_cut && has_two_sides && self.broken.is_none()).then(|| NextStep {
+            kind: StepKind::Cut,
+            node,
+            line: line(),
+        })
+    }
+
+    /// The nodes that a partition has cut off from the others after the last step.
+    pub fn cut_off(&self) -> &[usize] {
+        &self.cut_off
+    }
+
+    /// The steps, and then the one that heals the partition, if there is one.
+    pub(super) fn healed(&self) -> Vec<Step> {
+        let heals = (!self.cut_off.is_empty()).then(|| Step::new(0, Action::Cut(vec![])));
+        self.steps.iter().cloned().chain(heals).collect()
     }
 
     /// This run, continued by the steps of a schedule.
@@ -235,8 +269,21 @@ impl Replay {
     }
 
     /// Repeats the run, and shows each step to `visit`, beginning with the start of each node.
-    pub fn visit(&self, mut visit: impl FnMut(StepView)) {
-        self.design.visit(&self.steps, &self.lines, &mut visit);
+    pub fn visit(&self, visit: impl FnMut(StepView)) {
+        self.visit_in_detail_after(0, visit);
+    }
+
+    /// As [`visit`](Replay::visit), but quicker for a long run with large states: in the first `steps`
+    /// steps, a node has its fields, disk and log only after its last step among them.
+    pub fn visit_in_detail_after(&self, steps: usize, mut visit: impl FnMut(StepView)) {
+        self.design.visit(&self.steps, &self.lines, steps, &mut |_, step, _| visit(step));
+    }
+
+    /// The broken promise in the words of the system's author, if it is an invariant with a
+    /// [`meaning`](super::System::meaning).
+    pub fn meaning(&self) -> Option<&str> {
+        let property = self.broken.as_ref()?.property;
+        self.design.meanings.iter().find(|it| it.0 == property).map(|it| it.1.as_str())
     }
 
     /// The result in a sentence or two.

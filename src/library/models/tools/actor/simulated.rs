@@ -12,8 +12,8 @@ use super::step::{Action, Given, Step};
 use super::surroundings::Surroundings;
 use super::value::Value;
 use crate::cluster::{
-    Calls, Clients, Ended, Input, LogEntry, Logs, Messages, Nodes, Plan, Request, SYNC, Setting,
-    Timers, Turn, Watched, carry_out,
+    Calls, Clients, Ended, Input, LogEntry, Logs, Messages, NodeView, Nodes, Plan, Request, SYNC,
+    Setting, Timers, Turn, Watched, carry_out,
 };
 use pillars_core::sim::Rng;
 
@@ -228,6 +228,26 @@ impl Nodes for Simulated<'_> {
 
     fn label(&self, node: usize) -> String {
         self.nodes[node].program.label()
+    }
+
+    fn message_label(&self, node: usize, message: u32) -> String {
+        let label = |message| self.nodes[node].program.message_label(message);
+        self.messages.get(message).map(label).unwrap_or_default()
+    }
+
+    fn view(&self, node: usize) -> NodeView {
+        self.design.view(&self.nodes[node])
+    }
+
+    fn timers(&self, node: usize) -> Option<Vec<(u64, String)>> {
+        let node = &self.nodes[node];
+        let named = node.timers.iter().map(|it| (it.name, node.timer_text(&it.value)));
+        (!node.is_persistent()).then(|| named.collect())
+    }
+
+    fn due_timer(&self, node: usize, name: u64, clock: f64) -> Option<String> {
+        let timer = self.nodes[node].timer(name).filter(|it| it.deadline <= clock + ROUNDING)?;
+        Some(self.nodes[node].timer_text(&timer.value))
     }
 
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)> {

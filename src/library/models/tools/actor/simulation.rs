@@ -64,7 +64,8 @@ impl<O: Service> Protocol<O> for Simulation<'_, O> {
     }
 
     fn follow(&self, schedule: &Schedule, is_drawn: bool) -> (Outcome<O>, SpaceTime, Schedule) {
-        let (outcome, drawn, taken) = self.carry_out(Plan::follow(schedule, is_drawn), None);
+        let (outcome, drawn, taken) =
+            self.carry_out(Plan::follow(schedule, is_drawn).unrecorded(), None);
         (outcome, drawn, taken.unwrap_or_else(|| schedule.clone()))
     }
 }

@@ -37,6 +37,8 @@ pub(super) enum Action {
     },
     /// The clocks of all nodes advance by this many milliseconds.
     Wait(f64),
+    /// A partition separates these nodes from the others. If there are none, the network heals.
+    Cut(Vec<usize>),
     /// The faults are over. Later requests must succeed.
     Calm,
     /// The run goes on for ever in this way.
@@ -53,6 +55,8 @@ pub(super) enum Ending {
     Late,
 }
 
+pub(super) const CUTS: &str = "the network cuts off ";
+pub(super) const HEALS: &str = "the network heals";
 pub(super) const CALM: &str = "the faults are over";
 pub(super) const REST: &str = "nothing more happens";
 pub(super) const LATE: &str = "the run goes on without faults";
@@ -121,7 +125,7 @@ impl Step {
             Action::Timer(timer) => Event::Timer(Timer::name_of(timer)),
             Action::Sync => Event::Synced,
             Action::Lose { .. } | Action::Crash { .. } | Action::Wait(_) => return None,
-            Action::Calm | Action::End(_) => return None,
+            Action::Cut(_) | Action::Calm | Action::End(_) => return None,
         })
     }
 
@@ -149,6 +153,10 @@ impl Step {
             Action::Restart { lost_disk: false } => format!("{node} restarts"),
             Action::Restart { lost_disk: true } => format!("{node} restarts with an empty disk"),
             Action::Wait(time) => format!("{time} ms pass"),
+            Action::Cut(nodes) if nodes.is_empty() => HEALS.to_owned(),
+            Action::Cut(nodes) => {
+                format!("{CUTS}{}", nodes.iter().map(name).collect::<Vec<_>>().join(", "))
+            }
             Action::Calm => CALM.to_owned(),
             Action::End(Ending::Rest) => REST.to_owned(),
             Action::End(Ending::Loop(1)) => SHORT_LOOP.to_owned(),

@@ -122,6 +122,7 @@ impl<O: Service> System<O> {
             variants: &[],
             object: Arc::new(Typed::<O>(PhantomData)),
             invariants: vec![],
+            meanings: vec![],
             pledges: Pledges::default(),
             answers_every_call: false,
             states_liveness: false,

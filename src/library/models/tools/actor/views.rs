@@ -7,29 +7,8 @@ use super::ledger::Entry;
 use super::node::Node;
 use super::step::{Action, Step};
 use super::world::World;
+use crate::cluster::NodeView;
 use std::collections::BTreeMap;
-
-/// A node of a `Replay`, in words.
-#[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
-pub struct NodeView {
-    /// Its name, such as "shard 2".
-    pub name: String,
-    /// Whether it is up. The fields of a node that is down are those from before its crash.
-    pub is_up: bool,
-    /// Its label for diagrams, which may be empty.
-    pub label: String,
-    /// Its fields, as `{:?}` writes them.
-    pub fields: String,
-    /// The timers that are set.
-    pub timers: Vec<String>,
-    /// The records that are safe on its disk.
-    pub synced: Vec<String>,
-    /// The writes that a crash may lose.
-    pub unsynced: Vec<String>,
-    /// The messages, replies and writes that wait for a sync.
-    pub waiting: Vec<String>,
-}
 
 /// A step of a `Replay`, with what it has done.
 #[derive(Clone, Debug, PartialEq)]
@@ -57,16 +36,23 @@ pub struct StepView {
 
 impl Design {
     pub(super) fn view(&self, node: &Node) -> NodeView {
+        let (compacted, entries) = node.program.log();
         NodeView {
-            name: self.roles.name(node.number()),
-            is_up: node.is_up,
-            label: node.program.label(),
             fields: format!("{:?}", node.program.shown()),
             timers: node.timers.iter().map(|timer| format!("{:?}", timer.value)).collect(),
             synced: node.disk.synced.iter().map(|record| format!("{record:?}")).collect(),
             unsynced: node.disk.unsynced.iter().map(change_text).collect(),
             waiting: node.held.iter().map(|effect| self.effect_text(effect)).collect(),
+            compacted,
+            entries,
+            ..self.outline(node)
         }
+    }
+
+    /// The part of a node's view that does not grow with its state.
+    fn outline(&self, node: &Node) -> NodeView {
+        let (name, label) = (self.roles.name(node.number()), node.program.label());
+        NodeView { name, is_up: node.is_up, label, ..NodeView::default() }
     }
 
     fn effect_text(&self, effect: &Effect) -> String {
@@ -86,15 +72,27 @@ impl Design {
         lost.map(|effect| self.effect_text(&effect)).collect()
     }
 
-    /// Takes steps that are possible, each of which has a line, and shows each to `visit`.
-    pub(super) fn visit(&self, steps: &[Step], lines: &[String], visit: &mut dyn FnMut(StepView)) {
+    /// Takes steps that are possible, each of which has a line, and shows each to `visit`: the world after it, its
+    /// view, and the number of its message. In the first `outlined` steps after the starts, only the last view of each
+    /// node is complete.
+    pub(super) fn visit(
+        &self,
+        steps: &[Step],
+        lines: &[String],
+        outlined: usize,
+        visit: &mut dyn FnMut(&World, StepView, Option<usize>),
+    ) {
+        let early = steps.len().min(self.roles.nodes().saturating_add(outlined));
+        let last: BTreeMap<usize, usize> =
+            steps[..early].iter().map(|it| it.node).zip(0..).collect();
         let mut world = World::unstarted(self, true);
         (world.judges_states, world.judges_history) = (false, false);
         // The latest call of each client, and the number of all calls.
         let (mut latest, mut begun) = (BTreeMap::new(), 0);
-        for (step, line) in steps.iter().zip(lines) {
+        for (at, (step, line)) in steps.iter().zip(lines).enumerate() {
             let lost = self.lost_in(step, &world.nodes[step.node]);
             let known = world.ledger.entries.len();
+            let letter = world.letter(step);
             world.take(step);
             let mut calls = vec![];
             for (client, entry) in &world.ledger.entries[known..] {
@@ -105,7 +103,8 @@ impl Design {
                 calls.push(latest[client]);
             }
             let traces = std::mem::take(&mut world.traces);
-            visit(StepView {
+            let (node, is_whole) = (&world.nodes[step.node], at >= early || last[&step.node] == at);
+            let view = StepView {
                 number: world.number,
                 line: line.clone(),
                 sent_in: step.sent_in,
@@ -114,8 +113,9 @@ impl Design {
                 printed: traces.printed,
                 calls,
                 node: step.node,
-                after: self.view(&world.nodes[step.node]),
-            });
+                after: if is_whole { self.view(node) } else { self.outline(node) },
+            };
+            visit(&world, view, letter);
         }
     }
 }

@@ -74,6 +74,8 @@ pub(super) struct World<'a> {
     pub dues: Dues<usize>,
     pub calls: Vec<Call>,
     pub are_faults_over: bool,
+    /// The nodes that a partition separates from the others. Messages between the two sides wait.
+    pub cut_off: Vec<usize>,
     pub latest: Latest,
     pub seen: Seen,
     /// Whether the nodes' states, and whether the clients' history, are checked after each step.
@@ -114,6 +116,7 @@ impl<'a> World<'a> {
             dues: Dues::new(&design.pledges),
             calls: vec![],
             are_faults_over: false,
+            cut_off: vec![],
             latest: Latest::default(),
             seen: Seen::default(),
             judges_states: true,
@@ -156,6 +159,7 @@ impl<'a> World<'a> {
             auditor: self.auditor.clone(),
             dues: self.dues.clone(),
             calls: self.calls.clone(),
+            cut_off: self.cut_off.clone(),
             _watch: Watch::begin(),
             ..*self
         }
@@ -237,7 +241,8 @@ impl<'a> World<'a> {
                     node.is_up && is_new && step.node < self.design.roles.serving()
                 }
                 Action::Receive { .. } => {
-                    node.is_up && letter.is_some_and(|it| may_fail || it.is_in_flight())
+                    let may_arrive = |it: &Letter| may_fail || it.is_in_flight();
+                    node.is_up && letter.is_some_and(|it| may_arrive(it) && self.is_linked(it))
                 }
                 Action::Lose { .. } => {
                     letter.is_some_and(|it| it.may_vanish) && (may_fail || !node.is_up)
@@ -249,13 +254,19 @@ impl<'a> World<'a> {
                     let is_spared = self.design.spared.contains(&step.node);
                     !node.is_up && may(FaultKind::Restart) && !is_spared
                 }
+                Action::Cut(nodes) => nodes.is_empty() || may(FaultKind::Partition) && may_fail,
                 Action::Wait(_) | Action::Calm => true,
                 Action::End(ending) => self.can_end(*ending),
             }
     }
 
+    /// Whether the sender and the receiver of a message are on the same side of the partition.
+    pub fn is_linked(&self, letter: &Letter) -> bool {
+        self.cut_off.contains(&letter.from) == self.cut_off.contains(&letter.to)
+    }
+
     /// The index of the message that a step is about.
-    fn letter(&self, step: &Step) -> Option<usize> {
+    pub fn letter(&self, step: &Step) -> Option<usize> {
         match &step.action {
             Action::Receive { from, message } => {
                 let link = (*from, step.node);
@@ -297,7 +308,11 @@ impl<'a> World<'a> {
                 self.latest.interference = self.number;
             }
             (Action::Wait(time), _) => self.time += time,
-            (Action::Calm, _) => self.are_faults_over = true,
+            (Action::Cut(nodes), _) => {
+                self.cut_off.clone_from(nodes);
+                self.note_fault();
+            }
+            (Action::Calm, _) => (self.are_faults_over, self.cut_off) = (true, vec![]),
             _ => {}
         }
     }
@@ -401,7 +416,7 @@ impl<'a> World<'a> {
                 Output::Timer(..) | Output::Sync => None,
             };
             if let Some(drawing) = &mut self.drawing {
-                drawing.output(self.design, from, &output, client);
+                drawing.output(self.design, &self.nodes[from], &output, client);
             }
         }
     }

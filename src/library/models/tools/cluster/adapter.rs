@@ -91,6 +91,10 @@ impl<R: Replica> Nodes for Replicas<'_, R> {
         self.replicas[node].label()
     }
 
+    fn message_label(&self, _node: usize, message: u32) -> String {
+        self.messages.get(message).map(R::message_label).unwrap_or_default()
+    }
+
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)> {
         if self.properties.is_empty() {
             return None;

@@ -2,6 +2,11 @@
 
 use pillars_core::number::short;
 
+/// The label of a message in a diagram: the protocol's own, or else its shortened text.
+pub(crate) fn arrow_label(text: &str, own: &str) -> String {
+    if own.is_empty() { brief(text.to_owned()) } else { own.to_owned() }
+}
+
 /// Shortens the `Debug` text of a message for a diagram. `Append { term: 2, entries: [..], by: Some(3) }` becomes
 /// "Append term 2, entries ×4, by 3". Text in any other form is returned unchanged.
 pub(crate) fn brief(text: String) -> String {

@@ -4,6 +4,8 @@
 use super::adversary::{Adversary, Wish};
 use super::faults::Fault;
 use super::nodes::SYNC;
+use super::recorder::Recorder;
+use super::recording::Cause;
 use super::saboteur::Saboteur;
 use super::scenario::Scenario;
 use super::script::{Draws, Happens, Script};
@@ -63,6 +65,8 @@ pub(super) struct Machine<'a> {
     pub sent: u64,
     /// The script that records this run, or that this run replays.
     pub script: Option<Box<Script>>,
+    /// What records this run for its moving picture.
+    pub recorder: Option<Box<Recorder>>,
 }
 
 impl<'a> Machine<'a> {
@@ -100,6 +104,7 @@ impl<'a> Machine<'a> {
             delivered: 0,
             sent: 0,
             script: None,
+            recorder: None,
         }
     }
 
@@ -195,9 +200,13 @@ impl<'a> Machine<'a> {
 
     /// Sets a timer of a node. The delay is measured by the node's own clock.
     pub fn set_timer(&mut self, node: usize, delay: f64, name: u64) {
+        let (Node { life, drift, .. }, now) = (&self.nodes[node], self.now());
+        let (life, delay) = (*life, delay / (1.0 + drift));
+        if let Some(recorder) = &mut self.recorder {
+            recorder.sets_timer(node, (name, now, now + delay));
+        }
         if self.holds(Happens::Rings { node, name }, node).is_none() {
-            let Node { life, drift, .. } = self.nodes[node];
-            self.schedules(delay / (1.0 + drift), Event::Timer { node: node as u16, life, name });
+            self.schedules(delay, Event::Timer { node: node as u16, life, name });
         }
     }
 
@@ -417,6 +426,7 @@ impl<'a> Machine<'a> {
                 for (from, to) in links {
                     self.cut[from * self.nodes.len() + to] += 1;
                 }
+                self.records_cuts();
             }
             Fault::Crash { node, loses_disk, .. } => {
                 let node = &mut self.nodes[*node];
@@ -424,6 +434,13 @@ impl<'a> Machine<'a> {
                 node.lost_disk |= *loses_disk;
             }
             Fault::Pause { node, during } => {
+                if let Some(recorder) = &mut self.recorder {
+                    recorder.begins(
+                        self.calendar.now(),
+                        *node,
+                        Cause::Condition("paused".to_owned()),
+                    );
+                }
                 let node = &mut self.nodes[*node];
                 node.paused = node.paused.max(during.end);
             }
@@ -437,6 +454,7 @@ impl<'a> Machine<'a> {
                 for (from, to) in links {
                     self.cut[from * self.nodes.len() + to] -= 1;
                 }
+                self.records_cuts();
                 None
             }
             Fault::Crash { .. } if !self.scenario.restarts => None,
@@ -449,7 +467,22 @@ impl<'a> Machine<'a> {
                 let lost_disk = std::mem::take(&mut state.lost_disk);
                 Some(Happens::Restarts { node: *node, lost_disk })
             }
-            Fault::Pause { .. } => None,
+            Fault::Pause { node, .. } => {
+                let now = self.calendar.now();
+                if let Some(recorder) =
+                    self.recorder.as_mut().filter(|_| self.nodes[*node].paused <= now)
+                {
+                    recorder.begins(now, *node, Cause::Condition(String::new()));
+                }
+                None
+            }
         }
+    }
+
+    fn records_cuts(&mut self) {
+        let Some(recorder) = &mut self.recorder else { return };
+        let (nodes, cut) = (self.nodes.len(), (0..self.cut.len()).filter(|it| self.cut[*it] > 0));
+        let links = cut.map(|link| (link / nodes, link % nodes)).collect();
+        recorder.begins(self.calendar.now(), 0, Cause::Cut(links));
     }
 }

@@ -4,6 +4,7 @@
 use super::clients::Clients;
 use super::logs::Logs;
 use super::pace::Timers;
+use super::recording::NodeView;
 use super::setting::Setting;
 use super::watched::Watched;
 use pillars_core::sim::Rng;
@@ -101,6 +102,26 @@ pub(crate) trait Nodes: Logs {
     fn kind(&self, message: u32) -> u64;
 
     fn label(&self, node: usize) -> String;
+
+    /// The label that the protocol gives a message in flight from this node. It may be empty.
+    fn message_label(&self, node: usize, message: u32) -> String;
+
+    /// The state of a node that is up.
+    fn view(&self, node: usize) -> NodeView {
+        let (name, label, (compacted, entries)) =
+            (self.name(node), self.label(node), self.log(node));
+        NodeView { name, is_up: true, label, compacted, entries, ..NodeView::default() }
+    }
+
+    /// The name and the text of each timer of a node, if the node keeps its timers itself.
+    fn timers(&self, _node: usize) -> Option<Vec<(u64, String)>> {
+        None
+    }
+
+    /// The text of a timer that rings at this time by the node's clock, or `None` if it was cancelled or replaced.
+    fn due_timer(&self, _node: usize, _name: u64, _clock: f64) -> Option<String> {
+        Some(String::new())
+    }
 
     /// The name of a safety property that is violated after a step of this node, and the contradiction.
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)>;

@@ -1,8 +1,11 @@
 //! The result of one run.
 
 use super::property::Broken;
+use super::recording::Recording;
 use super::watched::Watched;
 use crate::consistency::{History, Specification};
+use std::fmt;
+use std::sync::Arc;
 
 /// The result of one run of a `Scenario`: the history that its clients saw, and what the run cost.
 ///
@@ -35,6 +38,16 @@ pub struct Outcome<O: Specification> {
     /// The replicas' logs at each change, if the run was traced (`Scenario::trace`).
     pub logs: Vec<LogChange>,
     pub(crate) watched: Watched,
+    pub(crate) recording: Option<Unprinted>,
+}
+
+/// A record, which is too long to be printed with its outcome.
+pub(crate) struct Unprinted(pub Arc<Recording>);
+
+impl fmt::Debug for Unprinted {
+    fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        f.write_str("..")
+    }
 }
 
 /// An entry of a replica's log, as a diagram shows it.
@@ -62,6 +75,11 @@ impl<O: Specification> Outcome<O> {
     /// (`Scenario::trace`).
     pub fn logs_at(&self, time: f64) -> Vec<Vec<LogEntry>> {
         logs_at(&self.logs, time)
+    }
+
+    /// The record for the moving picture of the run, if it was traced.
+    pub fn recording(&self) -> Option<&Arc<Recording>> {
+        self.recording.as_ref().map(|it| &it.0)
     }
 }
 

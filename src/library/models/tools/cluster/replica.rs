@@ -87,6 +87,12 @@ pub trait Replica: Sized {
         String::new()
     }
 
+    /// A few words for a message in pictures, such as "vote". By default it is empty, and a picture
+    /// shows the name of the message and its first fields.
+    fn message_label(_message: &Self::Message) -> String {
+        String::new()
+    }
+
     /// The replica's log for diagrams, if the protocol has one. By default it is empty.
     fn entries(&self) -> Vec<LogEntry> {
         vec![]

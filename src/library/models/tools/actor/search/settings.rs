@@ -149,9 +149,9 @@ impl StateSearch {
 }
 
 impl Replay {
-    /// A search that continues from the end of this run, after its pending syncs. Its bounds count
-    /// only what happens from there on.
+    /// A search that continues from the end of this run, after its pending syncs, and with its
+    /// partition healed. Its bounds count only what happens from there on.
     pub fn search(&self) -> StateSearch {
-        StateSearch::new(&self.design, self.steps.clone())
+        StateSearch::new(&self.design, self.healed())
     }
 }

@@ -2,6 +2,7 @@
 
 use super::super::clients::Mix;
 use super::super::outcome::Asked;
+use super::super::recording::Cause;
 use super::Run;
 
 /// A client: the request that it waits for, and the number of final requests that it has made.
@@ -22,18 +23,26 @@ impl Run<'_> {
             self.nodes.clients().returns(client, now);
             if let Some(client) = client {
                 has_answered = true;
+                self.records_answer(self.turn.replies[at]);
                 self.goes_on(client);
             }
         }
         for at in 0..self.turn.refusals.len() {
             if let Some(client) = self.waiting_for(self.turn.refusals[at]) {
                 self.nodes.clients().fails(client, now);
+                self.records_answer(self.turn.refusals[at]);
                 self.goes_on(client);
             }
         }
         self.turn.replies.clear();
         self.turn.refusals.clear();
         has_answered
+    }
+
+    fn records_answer(&mut self, request: usize) {
+        if let Some(recorder) = &mut self.machine.recorder {
+            recorder.answers(request);
+        }
     }
 
     /// The client that waits for the answer to this request, if one does.
@@ -83,6 +92,10 @@ impl Run<'_> {
         if self.machine.is_down(node) {
             // The node is down, so the request fails at once and has no effect.
             self.nodes.clients().fails(client, now);
+            if let Some(recorder) = &mut self.machine.recorder {
+                recorder.begins(now, node, Cause::Call(request, String::new()));
+                recorder.answers(request);
+            }
             return self.goes_on(client);
         }
         self.machine.call(node, request);
@@ -94,7 +107,11 @@ impl Run<'_> {
 
     pub(super) fn gives_up(&mut self, request: usize) {
         if let Some(client) = self.waiting_for(request) {
-            self.nodes.clients().times_out(client, self.machine.now());
+            let now = self.machine.now();
+            self.nodes.clients().times_out(client, now);
+            if let Some(recorder) = &mut self.machine.recorder {
+                recorder.begins(now, 0, Cause::GivingUp(client));
+            }
             self.goes_on(client);
         }
     }

@@ -4,13 +4,15 @@ mod asking;
 
 use super::audit::REPLACED;
 use super::auditor::Auditor;
-use super::brief::brief;
+use super::brief::arrow_label;
 use super::clients::{CHANGES, Calls};
 use super::machine::Machine;
 use super::nodes::{Input, Nodes, Turn, UNDER_WAY};
-use super::outcome::{Asked, LogChange, Outcome};
+use super::outcome::{Asked, LogChange, Outcome, Unprinted};
 use super::pace::Timers;
 use super::property::{Broken, FLOODS, caught};
+use super::recorder::{Recorder, name_requests};
+use super::recording::{Cause, Recording, Sent};
 use super::saboteur::NodeStep;
 use super::scenario::Scenario;
 use super::schedule::Schedule;
@@ -29,17 +31,23 @@ pub(crate) struct Plan<'a> {
     pub scenario: &'a Scenario,
     number: u64,
     is_drawn: bool,
+    is_recorded: bool,
     schedule: Option<&'a Schedule>,
 }
 
 impl<'a> Plan<'a> {
     pub fn run(scenario: &'a Scenario, number: u64, is_drawn: bool) -> Self {
-        Self { scenario, number, is_drawn, schedule: None }
+        Self { scenario, number, is_drawn, is_recorded: is_drawn, schedule: None }
     }
 
     pub fn follow(schedule: &'a Schedule, is_drawn: bool) -> Self {
         let Schedule { scenario, run, .. } = schedule;
-        Self { scenario, number: *run, is_drawn, schedule: Some(schedule) }
+        Self { scenario, number: *run, is_drawn, is_recorded: is_drawn, schedule: Some(schedule) }
+    }
+
+    /// The same plan, without the record for a moving picture.
+    pub const fn unrecorded(self) -> Self {
+        Self { is_recorded: false, ..self }
     }
 }
 
@@ -53,6 +61,7 @@ pub(crate) struct Ended {
     broken: Option<Broken>,
     logs: Vec<LogChange>,
     drawn: SpaceTime,
+    recording: Option<Recording>,
     taken: Option<Schedule>,
     notes: Vec<(f64, String)>,
     watched: Watched,
@@ -66,8 +75,22 @@ impl Ended {
         for (time, text) in self.notes {
             history.note(time, &text);
         }
-        let outcome =
-            Outcome { history, asked, settled, messages, steps, run, broken, logs, watched };
+        let recording = self.recording.map(|mut recording| {
+            name_requests(&mut recording, history.operations());
+            Unprinted(recording.into())
+        });
+        let outcome = Outcome {
+            history,
+            asked,
+            settled,
+            messages,
+            steps,
+            run,
+            broken,
+            logs,
+            watched,
+            recording,
+        };
         (outcome, self.drawn, self.taken)
     }
 }
@@ -101,7 +124,7 @@ struct Run<'a> {
 const BATCH: u32 = 1024;
 
 pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
-    let Plan { scenario, number, is_drawn, schedule } = plan;
+    let Plan { scenario, number, is_drawn, is_recorded, schedule } = plan;
     let stream = |name: &str| Rng::new(scenario.seed, number, name);
     let names = || (0..scenario.nodes).map(|node| nodes.name(node)).collect();
     // The number of log entries that the auditor may read for each step.
@@ -110,6 +133,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         Some(_) => 16,
         None => 4,
     };
+    let recorder = is_recorded.then(|| Box::new(Recorder::new(names())));
     let mut run = Run {
         scenario,
         machine: Machine::new(scenario, scenario.seed, number),
@@ -130,6 +154,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         replaced: None,
         timers: Timers::default(),
     };
+    run.machine.recorder = recorder;
     run.machine.script = schedule.map(|schedule| Box::new(schedule.script()));
     if matches!(run.machine.script.as_deref(), Some(Script::Follows(_))) {
         run.machine.saboteur = None;
@@ -149,6 +174,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         watched: run.nodes.watched(run.timers),
         logs,
         drawn,
+        recording: run.machine.recorder.map(|it| it.ends()),
         taken: schedule.zip(run.machine.script).map(|(schedule, script)| schedule.taken(*script)),
     }
 }
@@ -204,6 +230,10 @@ impl Run<'_> {
                 if let Some(tracer) = &mut self.tracer {
                     tracer.is_lost(message, now);
                 }
+                if let Some(recorder) = &mut self.machine.recorder {
+                    recorder.begins(now, 0, Cause::Unknown);
+                    recorder.loses(message);
+                }
                 self.nodes.lose(message);
             }
             Happens::Rings { node, name } => self.at(node, Input::Timer(name)),
@@ -230,6 +260,10 @@ impl Run<'_> {
                     self.notes_violation();
                 }
                 self.nodes.crash(node, &mut self.turn.random, now);
+                if let Some(recorder) = &mut self.machine.recorder {
+                    recorder.begins(now, node, Cause::Crash);
+                    recorder.sees(self.nodes, node, false);
+                }
                 self.checks(node);
             }
         }
@@ -254,6 +288,9 @@ impl Run<'_> {
         let Self { turn, machine, nodes, .. } = self;
         (turn.node, turn.time) = (node, machine.now());
         (turn.now, turn.wall) = (machine.clock(node), machine.wall_clock(node));
+        if let Some(recorder) = &mut machine.recorder {
+            recorder.handles(*nodes, node, input, turn.time, turn.now);
+        }
         let mut step = || watched(|| nodes.step(input, turn));
         if !self.scenario.is_caught {
             step();
@@ -269,6 +306,9 @@ impl Run<'_> {
         for (delay, name) in self.turn.timers.drain(..) {
             self.timers.add(delay, false);
             self.machine.set_timer(node, delay, name);
+        }
+        if let Some(recorder) = &mut self.machine.recorder {
+            recorder.sees(self.nodes, node, true);
         }
         let begins_sync = std::mem::take(&mut self.turn.begins_sync);
         if begins_sync {
@@ -306,9 +346,7 @@ impl Run<'_> {
             && self.broken.is_none()
         {
             let (at, step) = (self.machine.now(), self.steps);
-            if let Some(tracer) = &mut self.tracer {
-                tracer.marks(node, at, format!("{REPLACED} broken"));
-            }
+            self.marks(node, REPLACED);
             self.replaced = Some(Broken { property: REPLACED, what, at, step });
         }
     }
@@ -359,10 +397,17 @@ impl Run<'_> {
 
     fn breaks(&mut self, node: usize, property: &'static str, what: String) {
         let (at, step) = (self.machine.now(), self.steps);
-        if let Some(tracer) = &mut self.tracer {
-            tracer.marks(node, at, format!("{property} broken"));
-        }
+        self.marks(node, property);
         self.broken.get_or_insert(Broken { property, what, at, step });
+    }
+
+    fn marks(&mut self, node: usize, property: &str) {
+        if let Some(tracer) = &mut self.tracer {
+            tracer.marks(node, self.machine.now(), format!("{property} broken"));
+        }
+        if let Some(recorder) = &mut self.machine.recorder {
+            recorder.alarms(format!("{property} broken"));
+        }
     }
 
     fn floods(&mut self, node: usize, what: String, advice: &str) {
@@ -376,7 +421,12 @@ impl Run<'_> {
         for (to, message) in self.turn.sends.drain(..) {
             highest = highest.max(message);
             if let Some(tracer) = &mut self.tracer {
-                tracer.sends(message, node, to, now, brief(self.nodes.message(message)));
+                let (text, label) =
+                    (self.nodes.message(message), self.nodes.message_label(node, message));
+                tracer.sends(message, node, to, now, arrow_label(&text, &label));
+                if let Some(recorder) = &mut self.machine.recorder {
+                    recorder.sends(message, Sent { from: node, to, text, label });
+                }
             }
             let copies = self.machine.send(node, to, message, || self.nodes.kind(message));
             if copies == 0
@@ -384,6 +434,9 @@ impl Run<'_> {
                 && !self.machine.is_late()
             {
                 tracer.is_lost(message, now);
+                if let Some(recorder) = &mut self.machine.recorder {
+                    recorder.loses(message);
+                }
             }
             if copies != 1 {
                 self.nodes.copies(message, copies);

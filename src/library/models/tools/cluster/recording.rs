@@ -1,0 +1,202 @@
+//! The record of a run from which its moving picture is drawn.
+
+use super::outcome::{LogChange, LogEntry};
+use super::spacetime::SpaceTime;
+use pillars_core::sorting::SharedSort as _;
+
+/// Everything that has happened in a run, in order. A cell draws it with `Stepper`.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Recording {
+    /// The names of the nodes.
+    pub nodes: Vec<String>,
+    /// What has happened.
+    pub moments: Vec<Moment>,
+    /// The messages between the nodes.
+    pub messages: Vec<Sent>,
+    /// The time at which the record ends, if the run was too long to be recorded whole.
+    pub cut_short: Option<f64>,
+}
+
+/// One event of a run, with its effects.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Moment {
+    /// The time in milliseconds, or the number of the step in a run without time.
+    pub time: f64,
+    /// The node that it happens to, if its cause has one.
+    pub node: usize,
+    /// What happens.
+    pub cause: Cause,
+    /// The messages that are sent, as indices into [`Recording::messages`].
+    pub sent: Vec<usize>,
+    /// The messages that are lost.
+    pub lost: Vec<usize>,
+    /// The clients that get an answer, each with its text.
+    pub answers: Vec<(usize, String)>,
+    /// The node afterwards, if it may have changed.
+    pub after: Option<NodeView>,
+    /// The timers of that node.
+    pub timers: Vec<Countdown>,
+    /// What deserves attention, such as a broken promise.
+    pub alarms: Vec<String>,
+    /// Further lines for a reader who wants all details, such as writes and printed text.
+    pub details: Vec<String>,
+}
+
+/// What happens in a [`Moment`].
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub enum Cause {
+    /// Nothing is known but the effects.
+    #[default]
+    Unknown,
+    /// The node starts for the first time.
+    Start,
+    /// The node starts after a crash.
+    Restart,
+    /// The node crashes.
+    Crash,
+    /// The message with this index arrives.
+    Arrival(usize),
+    /// The timer with this text fires. In a simulation, the timers of a `Replica` have no text.
+    Timer(String),
+    /// A sync completes.
+    Sync,
+    /// The call of the client with this number arrives.
+    Call(usize, String),
+    /// The client with this number stops waiting.
+    GivingUp(usize),
+    /// From now on these links, and no others, are cut. Each is a sender and a receiver.
+    Cut(Vec<(usize, usize)>),
+    /// The node enters a condition such as "paused", or leaves it if the text is empty.
+    Condition(String),
+    /// Something that concerns the whole run, such as "the faults are over".
+    Remark(String),
+}
+
+/// A message in a [`Recording`].
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Sent {
+    /// The sender.
+    pub from: usize,
+    /// The receiver.
+    pub to: usize,
+    /// The message as `{:?}` writes it.
+    pub text: String,
+    /// The label that the protocol gives it, which may be empty.
+    pub label: String,
+}
+
+/// A timer that is set.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Countdown {
+    /// Its text, as in [`Cause::Timer`].
+    pub text: String,
+    /// The time at which it was set.
+    pub set: f64,
+    /// The time at which it is due, if the run has times.
+    pub due: Option<f64>,
+}
+
+/// A node at one moment, in words.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct NodeView {
+    /// Its name, such as "shard 2".
+    pub name: String,
+    /// Whether it is up. The fields of a node that is down are those from before its crash.
+    pub is_up: bool,
+    /// Its label for diagrams, which may be empty.
+    pub label: String,
+    /// Its fields, as `{:?}` writes them.
+    pub fields: String,
+    /// The timers that are set.
+    pub timers: Vec<String>,
+    /// The records that are safe on its disk.
+    pub synced: Vec<String>,
+    /// The writes that a crash may lose.
+    pub unsynced: Vec<String>,
+    /// The messages, replies and writes that wait for a sync.
+    pub waiting: Vec<String>,
+    /// How many entries of its log exist only in a snapshot.
+    pub compacted: usize,
+    /// The other entries of its log.
+    pub entries: Vec<LogEntry>,
+}
+
+/// A change of a node that a diagram shows.
+enum Change<'a> {
+    Label(&'a str),
+    Log(&'a [LogEntry]),
+    Up(bool),
+}
+
+impl Recording {
+    /// The record of what a diagram and the changes of the nodes' logs show.
+    ///
+    /// # Panics
+    /// If they name a process that the diagram does not have.
+    #[track_caller]
+    pub fn of(drawn: &SpaceTime, logs: &[LogChange]) -> Self {
+        let at = |time, node, cause| Moment { time, node, cause, ..Moment::default() };
+        let (mut all, mut messages) = (Vec::<(Moment, Option<Change>)>::new(), vec![]);
+        for (number, it) in drawn.messages.iter().enumerate() {
+            let (text, label) = (it.label.clone(), it.label.clone());
+            messages.push(Sent { from: it.from, to: it.to, text, label });
+            all.push((Moment { sent: vec![number], ..at(it.sent, it.from, Cause::Unknown) }, None));
+            let loss = |time| Moment { lost: vec![number], ..at(time, it.to, Cause::Unknown) };
+            let arrival = |time| at(time, it.to, Cause::Arrival(number));
+            all.extend(it.arrived.map(arrival).or(it.lost.map(loss)).map(|end| (end, None)));
+        }
+        for it in &drawn.events {
+            let moment = at(it.time, it.process, Cause::Unknown);
+            all.push(match it.is_marked {
+                true => (Moment { alarms: vec![it.label.clone()], ..moment }, None),
+                false => (moment, Some(Change::Label(&it.label))),
+            });
+        }
+        for it in &drawn.whiles {
+            let ends = match it.label.as_str() {
+                "down" => [(Cause::Crash, Some(false)), (Cause::Restart, Some(true))],
+                label => [label, ""].map(|it| (Cause::Condition(it.to_owned()), None)),
+            };
+            for (time, (cause, is_up)) in [it.from, it.to].into_iter().zip(ends) {
+                all.push((at(time, it.process, cause), is_up.map(Change::Up)));
+            }
+        }
+        for it in logs {
+            all.push((at(it.time, it.node, Cause::Unknown), Some(Change::Log(&it.entries))));
+        }
+        all.order_by(|a, b| a.0.time.total_cmp(&b.0.time));
+        // A diagram ends each period when the run ends, which is no event of the run.
+        let is_an_end =
+            |it: &Moment| it.cause == Cause::Restart || it.cause == Cause::Condition(String::new());
+        while all.pop_if(|(moment, _)| is_an_end(moment)).is_some() {}
+
+        let nodes = drawn.processes.clone();
+        let named = all.iter().map(|it| it.0.node).chain(messages.iter().map(|it| it.to));
+        if let Some(node) = named.max().filter(|node| *node >= nodes.len()) {
+            panic!(
+                "Stepper: the run has {} processes, numbered from 0, but something happens at process {node}",
+                nodes.len()
+            );
+        }
+        let view =
+            |name: &String| NodeView { name: name.clone(), is_up: true, ..NodeView::default() };
+        let mut views: Vec<NodeView> = nodes.iter().map(view).collect();
+        let changed = |(moment, change): (Moment, Option<Change>)| {
+            let view = &mut views[moment.node];
+            match change {
+                Some(Change::Label(label)) => label.clone_into(&mut view.label),
+                Some(Change::Log(entries)) => view.entries = entries.to_vec(),
+                Some(Change::Up(is_up)) => view.is_up = is_up,
+                None => return moment,
+            }
+            Moment { after: Some(view.clone()), ..moment }
+        };
+        Self { moments: all.into_iter().map(changed).collect(), nodes, messages, cut_short: None }
+    }
+}
