@@ -11,7 +11,6 @@ from typing import Any
 import jinja2
 import nbformat
 from bs4 import BeautifulSoup
-from pillars_kernel.lectures.steppers import with_whole_runs
 
 from book import ROOT, BookError
 from book.contents import Book, Page
@@ -98,8 +97,6 @@ def prepare_code(cell: Any) -> None:
     for data in (output.data for output in cell.outputs if "data" in output):
         if "text/vnd.mermaid" in data:
             data["text/markdown"] = f"```mermaid\n{data['text/vnd.mermaid']}\n```"
-        if "<script" in data.get("text/html", ""):
-            data["text/html"] = with_whole_runs(data["text/html"])
         # Controls that need a kernel; the figure is there without them.
         data.pop("application/vnd.jupyter.widget-view+json", None)
 

@@ -30,8 +30,6 @@ use std::time::Duration;
 pub struct Bundle {
     data: Map<String, Value>,
     metadata: Map<String, Value>,
-    /// The HTML of each step, for an output that can be viewed step by step.
-    steps: Vec<String>,
 }
 
 impl Bundle {
@@ -70,22 +68,8 @@ impl Bundle {
         self
     }
 
-    /// Adds HTML steps to go through. Where scripts run, they replace the other formats.
-    pub(crate) fn with_steps(self, steps: Vec<String>) -> Self {
-        Self { steps, ..self }
-    }
-
-    /// The HTML of each step, or nothing if the output has no steps.
-    pub(crate) fn steps(&self) -> &[String] {
-        &self.steps
-    }
-
     fn media(&self) -> Media {
-        let data = match self.steps.is_empty() {
-            true => self.data.clone(),
-            false => player::stepped(self).data,
-        };
-        Media { data, metadata: self.metadata.clone() }
+        Media { data: self.data.clone(), metadata: self.metadata.clone() }
     }
 
     /// Whether there is nothing to show.

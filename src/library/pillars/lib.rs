@@ -40,6 +40,7 @@ pub mod display;
 mod effects;
 pub mod experiment;
 mod fault;
+mod fields;
 pub mod harness;
 #[cfg(target_os = "linux")]
 mod hashing;

@@ -1,6 +1,23 @@
 //! Text for HTML and figures.
 
+use pillars_models::tools::number::grouped;
 use std::borrow::Cow;
+
+/// "1 step", "1,200 steps".
+pub fn counted(count: usize, what: &str) -> String {
+    format!("{} {what}{}", grouped(count), if count == 1 { "" } else { "s" })
+}
+
+/// The text, with an ellipsis for its middle if it has more than `most` characters.
+pub fn cut(text: &str, most: usize) -> String {
+    let count = text.chars().count();
+    if count <= most {
+        return text.to_owned();
+    }
+    let end = most / 3;
+    let start = text.chars().take(most - end - 1);
+    start.chain(['…']).chain(text.chars().skip(count - end)).collect()
+}
 
 /// Puts a hint in front of the HTML of an output. JupyterLab shows the first line of that HTML, as source text, in place
 /// of a collapsed output.

@@ -11,7 +11,6 @@ from urllib.parse import unquote
 from nbconvert.preprocessors import Preprocessor
 
 from .places import required_node_modules
-from .steppers import with_whole_runs
 
 # Outputs that need a kernel or scripts from the network. A slider's figure is there without them.
 LIVE = ("application/vnd.jupyter.widget-view+json", "application/javascript")
@@ -36,7 +35,7 @@ def with_pictures(text: str, folder: Path) -> str:
 
 
 class Page(Preprocessor):
-    """Says what is missing before a template misses it, and adds what a printed page shows of step-through diagrams."""
+    """Says what is missing before a template misses it, embeds pictures, and removes what needs a kernel."""
 
     def preprocess(self, notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
         # Templates name a file from the folder above the one that has `node_modules`.
@@ -47,8 +46,6 @@ class Page(Preprocessor):
             for data in (output.data for output in cell.get("outputs", []) if "data" in output):
                 for kind in LIVE:
                     data.pop(kind, None)
-                if "text/html" in data:
-                    data["text/html"] = with_whole_runs(data["text/html"])
         return notebook, resources
 
 

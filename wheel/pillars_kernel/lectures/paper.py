@@ -15,7 +15,6 @@ from nbconvert.preprocessors import Preprocessor
 from nbformat.v4 import new_output
 
 from .places import node_modules
-from .steppers import listed_steps
 
 MERMAID = re.compile(r"^```mermaid\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 BROWSERS = ("chromium", "chromium-browser", "google-chrome")
@@ -41,16 +40,12 @@ def repeats_the_text(cell: Any) -> bool:
 
 
 def parts(output: Any) -> list[Any]:
-    """A run of a protocol is printed as its verdict and its steps, and then its diagram.
-    A step-through diagram is followed by its steps, which say what each arrow carries."""
+    """A run of a protocol is printed as its verdict and its steps, and then its still."""
     data = output.get("data", {})
     page = data.get("text/html", "")
     if 'class="pillars-run"' in page:
         words = {"text/plain": "", "text/html": re.sub("<figure.*?</figure>", "", page, flags=re.DOTALL)}
         return [new_output("display_data", words), *([output] if "image/png" in data else [])]
-    if steps := listed_steps(page):
-        latex = r"{\footnotesize" + "\n" + convert_pandoc(steps, "html", "latex") + "}"
-        return [output, new_output("display_data", {"text/latex": latex})]
     return [output]
 
 

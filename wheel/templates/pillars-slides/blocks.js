@@ -3,7 +3,7 @@
 
 const LESSONS = ["algorithm", "example", "exercise"];
 const PLUMBING = ["parameters", "model", "experiment", "look", "claims"];
-const PICTURE = "img, .jp-Mermaid svg";
+const PICTURE = "img, .jp-Mermaid svg, .pillars-motion";
 
 function element(name, className, ...children) {
   const made = Object.assign(document.createElement(name), { className });
@@ -14,7 +14,7 @@ function element(name, className, ...children) {
 const hasTag = (cell, tag) => cell.classList.contains(`celltag_${tag}`);
 const wordsIn = (node) => (node.textContent.match(/\S+/g) ?? []).length;
 const hasPicture = (node) => node.matches(PICTURE) || node.querySelector(PICTURE) !== null;
-const isPlayer = (node) => node.querySelector(":scope > script")?.text.includes("DecompressionStream") ?? false;
+const isPlayer = (node) => node.querySelector(":scope > script:not(.pillars-projector)")?.text.includes("DecompressionStream") ?? false;
 
 function blocksOf(cell, showsAllCode) {
   const text = cell.querySelector(":scope.jp-MarkdownCell .jp-RenderedMarkdown");
@@ -71,8 +71,6 @@ function outputBlocks(cell) {
   if (hasTag(cell, "exercise")) return [];
   return [...cell.querySelectorAll(".jp-OutputArea-child > *")].flatMap((output) => {
     const blocks = output.matches(".jp-Mermaid") ? [{ node: output, kind: "figure" }] : shownBlocks(output);
-    // The verdict on a run stays with the steps of the run.
-    if (blocks[1]?.node.matches("ol")) blocks[0].begins = "always";
     // A remark below a figure does not deserve a slide.
     blocks.forEach((block, at) => {
       const isRemark = block.kind === "output" && block.node.matches("div, p") && wordsIn(block.node) < 25;
@@ -85,10 +83,9 @@ function outputBlocks(cell) {
 function shownBlocks(parent) {
   return childrenOf(parent).flatMap((node) => {
     // Claims repeat the text, and a game needs a kernel.
-    if (node.matches(".pillars-claim, .pillars-play-verdict") || /^\s*\(run this cell to /.test(node.textContent)) return [];
+    if (node.matches(".pillars-claim") || /^\s*\(run this cell to /.test(node.textContent)) return [];
     if (node.matches("details")) return [{ node, kind: "note" }];
-    if (node.matches(".pillars-whole-run")) return [{ node: node.firstElementChild, kind: "figure" }];
-    if (isPlayer(node)) {
+    if (isPlayer(node) || node.matches(".pillars-motion")) {
       node.classList.add("player");
       return [{ node, kind: hasPicture(node) ? "figure" : "output", begins: "always" }];
     }

@@ -1,10 +1,12 @@
 // Gives the content of a slide its size.
 
-// Waits for the sliders, which unpack their figures first, and then for all pictures.
+// Waits for the sliders and the moving pictures, which unpack their figures first, and then for all pictures.
 async function figuresShown() {
   const players = [...document.querySelectorAll(".jp-OutputArea div")].filter(isPlayer);
   const isPending = (player) => !player.querySelector("input, select, button");
-  for (let tries = 0; tries < 100 && players.some(isPending); tries++) await new Promise((done) => setTimeout(done, 50));
+  const isUnpacked = (film) => film.shadowRoot?.querySelector("[data-step]");
+  const areShown = () => !players.some(isPending) && [...document.querySelectorAll("[data-film]")].every(isUnpacked);
+  for (let tries = 0; tries < 200 && !areShown(); tries++) await new Promise((done) => setTimeout(done, 50));
   const loaded = (image) => new Promise((done) => ["load", "error"].forEach((name) => image.addEventListener(name, done)));
   await Promise.all([...document.images].filter((image) => !image.complete).map(loaded));
 }

@@ -11,7 +11,7 @@ mod scale;
 mod series;
 mod shapes;
 mod spacetime;
-mod stepper;
+pub(crate) mod stepper;
 mod timeline;
 mod times;
 mod tips;
@@ -26,7 +26,7 @@ pub use diagram::Diagram;
 pub(crate) use draw::prepare_font;
 pub use plotters;
 pub use spacetime::SpaceTimeDiagram;
-pub use stepper::Stepper;
+pub use stepper::{Recorded, Stepper};
 pub use timeline::{Mark, Timeline};
 
 /// A chart of one quantity against another. Each method adds a series or changes an axis and

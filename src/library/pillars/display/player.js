@@ -1,11 +1,10 @@
 async function (root, packed) {
-  // The figures: for each combination of the controls' positions a list of steps.
+  // A figure for each combination of the controls' positions.
   const bytes = Uint8Array.from(atob(packed), (character) => character.charCodeAt(0));
   const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate"));
-  const { controls, runs } = await new Response(stream).json();
+  const { controls, figures } = await new Response(stream).json();
   const figure = root.firstElementChild;
   const at = controls.map((control) => control.at);
-  let step = 0;
   const BUTTON = "font:inherit;min-width:2.2em;margin-right:.3em";
 
   const add = (parent, name, values = {}) => {
@@ -19,7 +18,7 @@ async function (root, packed) {
   panel.style.cssText = "display:flex;flex-wrap:wrap;gap:.4em 1.5em;align-items:center;margin:.5em 0";
   root.prepend(panel);
 
-  const run = () => runs[controls.reduce((number, control, i) => number * control.texts.length + at[i], 0)];
+  const current = () => figures[controls.reduce((number, control, i) => number * control.texts.length + at[i], 0)];
   // A button that does something again and again, until it says that it is done or is pressed again.
   const player = (parent, title, next, milliseconds) => {
     let timer = null;
@@ -39,17 +38,9 @@ async function (root, packed) {
   };
   const drawing = (text) => "data:image/svg+xml," + encodeURIComponent(text);
   const show = () => {
-    const steps = run();
-    step = Math.min(step, steps.length - 1);
     // The page must not jump while a picture is loaded.
     figure.style.minHeight = figure.offsetHeight + "px";
-    figure.innerHTML = steps[step].replace(/\u0001([^]*?)\u0002/g, (_, text) => drawing(text));
-    if (stepper) {
-      stepper.style.visibility = steps.length > 1 ? "visible" : "hidden";
-      track.max = steps.length - 1;
-      track.value = step;
-      count.textContent = `${step + 1} of ${steps.length}`;
-    }
+    figure.innerHTML = current().replace(/\u0001([^]*?)\u0002/g, (_, text) => drawing(text));
   };
 
   controls.forEach((control, i) => {
@@ -75,28 +66,5 @@ async function (root, packed) {
     const stop = control.play ? player(panel, "all positions, one after the other", next, control.play) : () => {};
     range.oninput = () => (stop(), go(Number(range.value)));
   });
-
-  let stepper, track, count;
-  if (runs.some((steps) => steps.length > 1)) {
-    stepper = add(panel, "span");
-    const go = (to) => {
-      step = Math.max(0, Math.min(to, run().length - 1));
-      show();
-      return step < run().length - 1;
-    };
-    const button = (text, title, by) => {
-      const onclick = () => (stop(), go(step + by));
-      add(stepper, "button", { type: "button", textContent: text, title, onclick }).style.cssText = BUTTON;
-    };
-    button("◀", "one step back", -1);
-    button("▶", "one step on", 1);
-    const next = () => go(step === run().length - 1 ? 0 : step + 1);
-    const stop = player(stepper, "all steps, one after the other", next, 1200);
-    track = add(stepper, "input", { type: "range", min: 0, value: 0, title: "step" });
-    track.style.cssText = "vertical-align:middle;width:12em;margin:0 .5em";
-    track.oninput = () => (stop(), go(Number(track.value)));
-    count = add(stepper, "output");
-    count.style.whiteSpace = "nowrap";
-  }
   show();
 }

@@ -13,21 +13,14 @@ const SCRIPT: &str = include_str!("player.js");
 /// look similar in base64.
 const DRAWING: &str = "data:image/svg+xml;base64,";
 
-/// An output whose steps readers can go through.
-pub fn stepped(bundle: &Bundle) -> Bundle {
-    let steps = vec![bundle.steps().to_vec()];
-    played(&[], &steps, bundle.clone().with_steps(vec![]))
-}
-
-/// An output that shows the run for the current positions of the controls. `runs` has one entry for each combination of
-/// positions, with the last control changing fastest. `still` is shown where scripts do not run.
-pub fn played(controls: &[Value], runs: &[Vec<String>], still: Bundle) -> Bundle {
+/// An output that shows the figure for the current positions of the controls. `figures` has the HTML for each
+/// combination of positions, with the last control changing fastest. `still` is shown where scripts do not run.
+pub fn played(controls: &[Value], figures: &[String], still: Bundle) -> Bundle {
     let mut scripts = vec![];
     let shown = motion::without_scripts(&page(&still), &mut scripts);
-    let mut frame = |html: &String| with_plain_drawings(&motion::bare(html, &mut scripts));
-    let runs: Vec<Vec<String>> =
-        runs.iter().map(|run| run.iter().map(&mut frame).collect()).collect();
-    let packed = packed(&json!({ "controls": controls, "runs": runs }).to_string());
+    let figure = |html: &String| with_plain_drawings(&motion::bare(html, &mut scripts));
+    let figures: Vec<String> = figures.iter().map(figure).collect();
+    let packed = packed(&json!({ "controls": controls, "figures": figures }).to_string());
     let script: Vec<&str> =
         SCRIPT.lines().map(str::trim).filter(|line| !line.starts_with("//")).collect();
     let html = format!(

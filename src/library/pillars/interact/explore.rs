@@ -46,18 +46,12 @@ fn count(parts: &[Part]) -> usize {
 fn show(parts: &[Part], count: usize, draw: &mut dyn FnMut(&[usize]) -> Bundle) {
     let first: Vec<usize> = parts.iter().map(|part| part.at).collect();
     let still = titled(parts, &first, draw(&first));
-    let runs = on_screen(|| {
-        let run = |number| {
-            let drawn = draw(&positions(parts, number));
-            match drawn.steps() {
-                [] => vec![player::page(&drawn)],
-                steps => steps.to_vec(),
-            }
-        };
-        labelled("slider positions computed", 0..count).map(run).collect::<Vec<_>>()
+    let figures = on_screen(|| {
+        let figure = |number| player::page(&draw(&positions(parts, number)));
+        labelled("slider positions computed", 0..count).map(figure).collect::<Vec<_>>()
     });
     let controls: Vec<_> = parts.iter().map(Part::for_player).collect();
-    display::display(player::played(&controls, &runs, still.with_steps(vec![])));
+    display::display(player::played(&controls, &figures, still));
 }
 
 /// The position of each control in combination `number`; the last control changes fastest.

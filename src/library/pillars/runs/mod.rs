@@ -1,160 +1,36 @@
 //! How a notebook shows a system of actors and what is done with it: a replay, a model check, and
 //! the result of the fuzzer. Each output stays small however long the run is.
 
-mod diagram;
-mod fields;
-pub(crate) mod nodes;
-mod stepping;
+mod page;
 mod told;
 pub(crate) mod transcript;
 pub(crate) mod words;
 
-use crate::chart::Stepper;
-use crate::display::{Bundle, Rich, player};
+use crate::display::{Bundle, Rich};
 use crate::table::Table;
-use crate::text::{content, with_collapsed_hint};
+use crate::text::{counted, cut};
+use page::Page;
 use pillars_models::tools::actor::{Coverage, Fuzzed, ModelCheck, Replay, System};
 use pillars_models::tools::fuzz::{Mistake, ReplicaCheck};
 use std::ops::Range;
-use words::{VERDICT, banner, counted, cut, folded, marked, note};
+use words::{VERDICT, banner, marked};
 
-/// The most steps that are listed, and the most of them that are not folded.
-const LISTED: usize = 100;
-const OPEN: usize = 20;
-/// The most characters of a step.
-const LINE: usize = 160;
-/// A list of steps has as many columns as fit.
-const LIST: &str = "margin:.4em 0;padding-left:3.5em;font-size:90%;line-height:1.4;column-width:24em;column-gap:3.5em";
-/// The most steps and lanes of a simulated run that can be stepped through.
-const STEPPED: (usize, usize) = (150, 9);
+pub(crate) use page::{film, verdict};
 
-/// An output that is built part by part, as plain text and as HTML.
-#[derive(Default)]
-struct Page {
-    plain: Vec<String>,
-    html: String,
-    /// The first diagram, which has an image for print.
-    printed: Option<Bundle>,
-}
-
-impl Page {
-    fn verdict(&mut self, holds: Option<bool>, text: &str) {
-        self.plain.push(marked(holds, text));
-        self.html += &banner(holds, text);
-    }
-
-    fn note(&mut self, text: &str) {
-        self.plain.push(text.to_owned());
-        self.html += &note(text);
-    }
-
-    /// Adds what has happened in no run.
-    fn never(&mut self, clauses: &[String]) {
-        if !clauses.is_empty() {
-            self.note(&format!("In all runs, {}.", clauses.join("; ")));
-        }
-    }
-
-    fn add(&mut self, part: &Bundle) {
-        self.plain.extend(part.text("text/plain").map(str::to_owned));
-        self.html += &player::page(part);
-    }
-
-    /// Adds the steps, the diagram and the final states of a run.
-    fn run(&mut self, run: &Replay) {
-        self.steps(run);
-        self.diagram(run);
-        self.states(run);
-    }
-
-    fn diagram(&mut self, run: &Replay) {
-        if let Some(drawn) = diagram::diagram(run) {
-            self.html += drawn.text("text/html").unwrap_or_default();
-            self.printed.get_or_insert(drawn);
-        }
-    }
-
-    fn steps(&mut self, run: &Replay) {
-        let steps = run.steps();
-        let [first, open] = [LISTED, OPEN].map(|most| steps.len().saturating_sub(most));
-        if first > 0 {
-            self.note(&format!(
-                "Left out: the first {}; .schedule() has all.",
-                counted(first, "step")
-            ));
-        }
-        let cycle = run.cycle().unwrap_or_default();
-        let printed = |text: &str| -> Vec<String> {
-            text.lines().map(|line| format!("│ {}", cut(line, LINE))).collect()
-        };
-        // A step, and then what it has printed.
-        let lines = |at: usize| {
-            let sign = if cycle.contains(&at) { "↻ " } else { "" };
-            [vec![format!("{sign}{}", cut(&steps[at], LINE))], printed(&run.printed()[at])].concat()
-        };
-        printed(&run.printed_at_start()).iter().for_each(|line| self.note(line));
-        let numbered = |at: usize| format!("{:3}. {}", at + 1, lines(at).join("\n     "));
-        self.plain.extend((first..steps.len()).map(numbered));
-        let list = |part: Range<usize>| {
-            let start = part.start + 1;
-            let item =
-                |at| format!("<li>{}</li>", content(&lines(at).join("\n")).replace('\n', "<br>"));
-            format!(
-                "<ol start=\"{start}\" style=\"{LIST}\">{}</ol>",
-                part.map(item).collect::<String>()
-            )
-        };
-        if first < open {
-            self.html += &folded(&counted(open - first, "earlier step"), &list(first..open));
-        }
-        if !steps.is_empty() {
-            self.html += &list(open..steps.len());
-        }
-    }
-
-    fn states(&mut self, run: &Replay) {
-        let summary = match run.steps().len() {
-            0 => "The nodes at the start".to_owned(),
-            last => format!("The nodes after step {last}"),
-        };
-        let states = format!("<div>{}</div>{}", nodes::states(run), nodes::operations(run));
-        self.html += &folded(&summary, &states);
-    }
-
-    fn finish(self) -> Bundle {
-        let html = with_collapsed_hint(&format!("<div class=\"pillars-run\">{}</div>", self.html));
-        let printed = self.printed.unwrap_or_else(|| Bundle::plain(""));
-        printed.with("text/plain", self.plain.join("\n")).with("text/html", html)
-    }
-}
-
-/// Whether a run keeps its promises, or `None` if it does but has not reached the end of its schedule.
-fn outcome(run: &Replay) -> Option<bool> {
-    run.stopped().is_none().then(|| run.holds())
-}
-
-/// The verdict on a run, as HTML.
-pub(crate) fn verdict(run: &Replay) -> String {
-    banner(outcome(run), &run.verdict())
-}
-
-/// The output below a board. The diagram comes first, to be near the buttons, and the board's style hides the verdict.
+/// The output below a board, which a saved notebook keeps. The board's style hides it.
 pub(crate) fn record(run: &Replay) -> Bundle {
-    let html = format!("<div class=\"pillars-play-verdict\">{}</div>", verdict(run));
-    let plain = vec![marked(outcome(run), &run.verdict())];
-    let mut page = Page { plain, html, printed: None };
-    page.diagram(run);
-    page.steps(run);
-    page.states(run);
-    page.finish()
+    let mut page = Page::default();
+    page.judged(run);
+    page.run(run);
+    page.finish("pillars-play-record")
 }
 
 impl Rich for Replay {
     fn bundle(&self) -> Bundle {
         let mut page = Page::default();
-        page.verdict(outcome(self), &self.verdict());
+        page.judged(self);
         page.run(self);
-        page.finish()
+        page.finish("")
     }
 }
 
@@ -163,6 +39,8 @@ impl Rich for ModelCheck {
         let (mut page, searches) = (Page::default(), self.searches());
         let is_settled = self.holds() || self.counterexample().is_some();
         page.verdict(is_settled.then(|| self.holds()), &self.verdict());
+        let explained = self.counterexample().filter(|run| run.meaning().is_some());
+        let head = std::mem::take(&mut page.html);
         let column = |of: fn(&Coverage) -> usize| searches.iter().map(of).collect::<Vec<_>>();
         let outcomes: Vec<String> = searches.iter().map(Coverage::outcome).collect();
         let table = Table::new("The searches and their bounds")
@@ -174,10 +52,11 @@ impl Rich for ModelCheck {
         page.add(&table.limit(searches.len()).bundle());
         page.note(self.assumptions());
         page.never(self.never());
-        if let Some(run) = self.counterexample().or_else(|| self.example()) {
-            page.run(&run);
-        }
-        page.finish()
+        page.before_all(|page| {
+            page.html += &explained.map_or(head, |run| verdict(&run));
+            self.counterexample().or_else(|| self.example()).iter().for_each(|run| page.run(run));
+        });
+        page.finish("")
     }
 }
 
@@ -187,32 +66,37 @@ impl Rich for Fuzzed {
         if self.mistakes.is_empty() && !self.checks_progress() {
             page.note("Progress is not checked, because the system promises none.");
         }
-        for (mistake, run) in self.mistakes.iter().zip(self.counterexamples()) {
-            let (what, runs) = (mistake.what.trim_end_matches('.'), counted(mistake.runs, "run"));
-            let stop = if what.ends_with('?') { "" } else { "." };
-            page.verdict(
-                Some(false),
-                &format!("The promise “{}” is broken in {runs}: {what}{stop}", mistake.property),
-            );
-            let Some(broken) = run.broken() else {
-                page.html += &simulated(mistake);
-                continue;
-            };
-            // The words of a mistake may refer to times, and those of its replay to steps.
-            if !mistake.what.contains(&broken.what) {
-                page.note(&cut(&run.verdict(), VERDICT));
+        page.before_all(|page| {
+            for (mistake, run) in self.mistakes.iter().zip(self.counterexamples()) {
+                page.mistake(mistake, run);
             }
-            page.run(run);
-        }
-        page.finish()
+        });
+        page.finish("")
     }
 }
 
+/// The table of the trials, and for each mistake that a replica has made, its words and its run.
+pub(crate) fn replica_check(check: &ReplicaCheck, words: &[String]) -> Bundle {
+    let trials = trials(check);
+    if words.is_empty() {
+        return trials;
+    }
+    let mut page = Page::default();
+    page.add(&trials);
+    page.before_all(|page| {
+        for (at, (mistake, words)) in check.mistakes.iter().zip(words).enumerate() {
+            page.verdict(Some(false), words);
+            page.simulated(mistake, at > 0);
+        }
+    });
+    page.finish("")
+}
+
 /// The table of the trials, and what keeps them from proving more.
-pub(crate) fn trials(check: &ReplicaCheck) -> Bundle {
+fn trials(check: &ReplicaCheck) -> Bundle {
     match (&check.never[..], check.undecided) {
         ([], 0) => table(check, (0, 0)).bundle(),
-        _ => Page::summary(check, (0, 0)).finish(),
+        _ => Page::summary(check, (0, 0)).finish(""),
     }
 }
 
@@ -235,6 +119,22 @@ impl Page {
         }
         page
     }
+
+    fn mistake(&mut self, mistake: &Mistake, run: &Replay) {
+        let (what, runs) = (mistake.what.trim_end_matches('.'), counted(mistake.runs, "run"));
+        let stop = if what.ends_with('?') { "" } else { "." };
+        let broken = format!("The promise “{}” is broken in {runs}:", mistake.property);
+        let words = format!("{broken} {what}{stop}");
+        self.plain.push(marked(Some(false), &words));
+        self.html +=
+            &banner(Some(false), &run.meaning().map_or(words, |it| format!("{broken} {it}")));
+        let Some(broken) = run.broken() else { return self.simulated(mistake, false) };
+        // The words of a mistake may refer to times, and those of its replay to steps.
+        if !mistake.what.contains(&broken.what) {
+            self.note(&cut(&run.verdict(), VERDICT));
+        }
+        self.run(run);
+    }
 }
 
 /// The number of runs of each trial, and of those with a mistake.
@@ -251,19 +151,6 @@ fn table(check: &ReplicaCheck, (walks, wrong): (usize, usize)) -> Table {
         .texts("what goes wrong", &rows.iter().map(|it| it.0).collect::<Vec<_>>())
         .counts("runs", &rows.iter().map(|it| it.1).collect::<Vec<_>>())
         .counts("runs with a mistake", &rows.iter().map(|it| it.2).collect::<Vec<_>>())
-}
-
-/// The last steps of the simulated run that shows a mistake, to step through.
-fn simulated(mistake: &Mistake) -> String {
-    let (steps, most) = STEPPED;
-    match mistake.run.processes.len() {
-        0 => String::new(),
-        lanes if lanes > most => note(&format!("The run has {lanes} lanes, too many to draw.")),
-        _ => {
-            let stepper = Stepper::new(&mistake.property, "ms", &mistake.run).logs(&mistake.logs);
-            player::page(&player::stepped(&stepper.last(steps).bundle()))
-        }
-    }
 }
 
 impl<O> Rich for System<O> {
@@ -288,8 +175,10 @@ fn system(roles: &[(String, Range<usize>)], invariants: &[&str]) -> Bundle {
     if !invariants.is_empty() {
         page.note(&format!("Invariants: “{}”.", invariants.join("”, “")));
     }
-    page.finish()
+    page.finish("")
 }
 
+#[cfg(test)]
+mod picture_tests;
 #[cfg(test)]
 pub(crate) mod tests;

@@ -1,6 +1,5 @@
-use super::fields::fields;
-use super::nodes::state;
 use super::transcript::schedule_in;
+use crate::fields::fields;
 use crate::prelude::*;
 
 data! {
@@ -90,17 +89,13 @@ fn shown(value: &dyn Rich) -> (String, String) {
 }
 
 #[test]
-fn a_replay_shows_its_verdict_steps_diagram_and_states() {
+fn a_replay_shows_its_verdict_its_picture_and_its_steps() {
     let (plain, html) = shown(&election(3).replay(TWO_LEADERS));
     assert!(plain.starts_with("✗ Step 8 breaks the promise “one leader in a term”"), "{plain}");
     assert!(plain.ends_with("\n  8. node 2 receives from node 1: Vote(1)"), "{plain}");
     assert_eq!((html.matches("<li>").count(), html.matches("<figure").count()), (8, 1));
-    assert_eq!(html.matches("leads: true</div>").count(), 2);
-    assert!(
-        html.len() < 20_000 && html.contains("diagram: 2 undelivered messages;"),
-        "{}",
-        html.len()
-    );
+    let places = ["✗ Step 8", "data-film", "<li value=\"8\">", "<li value=\"7\">", "The schedule"];
+    assert!(places.map(|it| html.find(it).unwrap()).is_sorted());
     assert_eq!(html, shown(&election(3).replay(TWO_LEADERS)).1);
     let (stopped, _) = shown(&election(3).replay("node 0 restarts"));
     assert!(stopped.starts_with("? The schedule stops"), "{stopped}");
@@ -153,15 +148,27 @@ fn a_large_run_gives_a_small_output_that_says_what_it_leaves_out() {
         (0..30).map(|at| format!("node {} times out: Timeout\n", at % 10)).collect();
     let (plain, html) = shown(&election(10).replay(&(restarts + &timeouts)));
     assert!(plain.contains("the first 1,900 steps") && plain.contains("\n2000. node 9"), "{plain}");
-    for told in ["1,970 earlier steps, 2 lanes, 264 undelivered messages", "1 more node;"] {
-        assert!(html.contains(told), "{told}");
-    }
-    assert!(html.len() < 60_000, "{}", html.len());
+    assert!(html.contains("the first 1,960 steps") && html.len() < 100_000, "{}", html.len());
+}
 
-    let system = loners(1, false, "");
-    let request = |run: Replay, _| run.then(&run.possible()[0].line);
-    let (_, html) = shown(&(0..60).fold(system.replay(""), request));
-    assert!(html.contains("53 lanes") && html.contains("the first 12 operations"), "{html}");
+#[test]
+fn the_transcript_of_a_growing_state_says_which_changes_it_leaves_out() {
+    data! { struct Hoarder { kept: String } }
+    impl Actor for Hoarder {
+        type Object = NoClients;
+        type Message = ();
+        fn on_start(&mut self, cx: &mut Context<Self>) {
+            cx.set_timer((), 1.0);
+        }
+        fn on_message(&mut self, _: usize, _: (), cx: &mut Context<Self>) {
+            self.kept += &"x".repeat(400);
+            cx.set_timer((), 1.0);
+        }
+    }
+    let hoarder = System::of(1, |_| Hoarder { kept: String::new() });
+    let text = hoarder.replay(&"node 0 times out: ()\n".repeat(500)).transcript().text();
+    assert!(text.contains("the changes in the first 400 steps are left out"));
+    assert_eq!((text.matches("times out").count(), text.matches("kept: ").count()), (500, 101));
 }
 
 #[test]
@@ -170,8 +177,13 @@ fn the_text_of_readers_stays_text() {
     let run = system.replay("node 0 receives from node 1: \"<script>$x$\"");
     assert_eq!(run.steps().len(), 1);
     for (_, html) in [shown(&run), shown(&system)] {
+        // The description of the still is an attribute, in which nothing is typeset.
+        let content: String =
+            html.split('<').filter_map(|it| Some(it.split_once('>')?.1)).collect();
         assert!(
-            html.contains("&lt;script&gt;") && !html.contains("<script") && !html.contains("$x$")
+            content.contains("&lt;script&gt;")
+                && !html.contains("<script>")
+                && !content.contains("$x$")
         );
     }
 }
@@ -192,7 +204,7 @@ fn the_fuzzer_shows_a_replay_for_a_wrong_answer_and_for_a_missing_one() {
         assert!(plain.contains("what goes wrong"), "{plain}");
         assert!(plain.contains(". node 0 gets request"), "{plain}");
         assert_eq!(plain.contains("nothing more happens"), !answers, "{plain}");
-        assert!(html.contains("<li>") && !html.contains("<script>"));
+        assert!(html.find("data-film").unwrap() < html.find("what goes wrong").unwrap());
     }
 }
 
@@ -205,23 +217,4 @@ fn fields_are_split_only_between_them() {
     for other in ["Unit", "Pair(1, In { a: 1 })", "A { b: ( }", "A { b: 1 } and B { c: 2 }"] {
         assert_eq!(fields(other), None, "{other}");
     }
-}
-
-#[test]
-fn only_what_has_changed_is_highlighted() {
-    let run = election(3).replay(TWO_LEADERS);
-    let html = state(&run.nodes()[2], Some(&run.prefix(7).nodes()[2]));
-    assert!(html.contains("leads: <mark>true</mark>"), "{html}");
-    assert_eq!(html.matches("<mark>").count(), 1);
-}
-
-#[test]
-fn a_long_list_shows_its_end_and_unfolds_on_a_board() {
-    let node = &election(1).replay(&"node 0 times out: Timeout\n".repeat(5)).nodes()[0];
-    let (page, board) = (state(node, None), state(node, Some(node)));
-    assert!(
-        page.contains("2 earlier, then<br>3<br>4<br>5") && !page.contains("<details>"),
-        "{page}"
-    );
-    assert!(board.contains("</summary><hr>1<br>2<br>3<br>4<br>5<hr>"), "{board}");
 }

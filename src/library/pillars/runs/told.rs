@@ -1,29 +1,34 @@
 //! The steps and the nodes of a run in words, of which a transcript is made.
 
-use super::fields::{changes, items, labelled, leaves};
-use super::nodes::lists;
-use super::words::counted;
+use crate::fields::changes;
 use pillars_models::tools::actor::{NodeView, Replay, StepView};
 use std::collections::BTreeMap;
 
-/// The bytes from which a list has a line for each item.
-const SHORT: usize = 80;
+/// The most bytes of states that are compared to find the changes. Each step has the whole state of its node, so for a
+/// state that grows, the work would be quadratic.
+const COMPARED: usize = 20_000_000;
 
 /// A run, and its steps in words.
 #[derive(Clone)]
 pub(super) struct ToldRun {
     pub run: Replay,
     pub steps: Vec<Told>,
+    /// The number of steps at the beginning whose changes are left out.
+    pub outlined: usize,
 }
 
 impl ToldRun {
     pub fn of(run: &Replay) -> Self {
+        let size =
+            |it: &NodeView| it.fields.len() + it.synced.iter().map(String::len).sum::<usize>();
+        let largest = run.nodes().iter().map(size).max().unwrap_or(0);
+        let outlined = run.steps().len().saturating_sub((COMPARED / largest.max(1)).max(100));
         let (mut steps, mut nodes) = (vec![], BTreeMap::<usize, NodeView>::new());
-        run.visit(|step| {
-            steps.push(Told::of(&step, nodes.get(&step.node)));
+        run.visit_in_detail_after(outlined, |step| {
+            steps.push(Told::of(&step, nodes.get(&step.node).filter(|_| step.number > outlined)));
             nodes.insert(step.node, step.after);
         });
-        Self { run: run.clone(), steps }
+        Self { run: run.clone(), steps, outlined }
     }
 
     /// The clients' calls, each with the steps in which it began and ended.
@@ -141,29 +146,6 @@ fn merged(effects: &[String]) -> Vec<String> {
         sent(&alike[0]).map_or_else(|| alike.join(", "), send).replace('\n', " ")
     };
     effects.chunk_by(is_alike).map(line).collect()
-}
-
-/// The fields, the timers and the disk of a node. A long list has a line for each of its last `most` items.
-pub(super) fn state(node: &NodeView, most: usize) -> Vec<String> {
-    let fields = node.fields.replace('\n', " ");
-    let mut lines = vec![];
-    let mut add = |name: &str, whole: &str, items: Option<Vec<&str>>| {
-        let Some(items) = items.filter(|it| it.len() > 1 && whole.len() > SHORT) else {
-            return lines.push(labelled(name, whole));
-        };
-        let first = items.len().saturating_sub(most);
-        lines.extend(
-            (first > 0).then(|| format!("{name}: {}, then", counted(first, "earlier item"))),
-        );
-        lines.extend((first..items.len()).map(|at| format!("{name}[{at}]: {}", items[at])));
-    };
-    for (path, value) in leaves("", &fields) {
-        add(&path, value, items(value, ['[', ']']));
-    }
-    for (name, items) in lists(node) {
-        add(name, &items.join(", "), Some(items.iter().map(String::as_str).collect()));
-    }
-    lines
 }
 
 /// The name of a node, with its label or the word "down".

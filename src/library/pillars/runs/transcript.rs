@@ -1,9 +1,13 @@
 //! The transcript of a run: each step with what it has changed, done and printed.
 
-use super::told::{ToldRun, heading, state};
-use super::words::{counted, cut, marked};
-use super::{outcome, stepping};
-use crate::display::{Bundle, Rich};
+use super::page::{film, outcome, verdict};
+use super::told::{Told, ToldRun, heading};
+use super::words::{folded, marked};
+use crate::chart::figure;
+use crate::chart::stepper::{MOST, PROJECTOR, Recorded as _, Still};
+use crate::display::{Bundle, Rich, motion};
+use crate::fields::state;
+use crate::text::{content, counted, cut};
 use pillars_models::tools::actor::Replay;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -20,11 +24,16 @@ const LINE: usize = 240;
 const CALLS: usize = 30;
 /// The most items of a list in a node that a terminal shows.
 const ITEMS: usize = 8;
+/// The most steps of the picture in a page of its own, and the most characters of a line there.
+const PAGED: usize = 3_000;
+const LONG_LINE: usize = 1_500;
+const LIST: &str = "max-height:50vh;overflow:auto;padding:.2em .4em;font:12px/1.45 monospace;overflow-wrap:anywhere;\
+                    border:1px solid rgba(128,128,128,0.45)";
 
 /// Gives a run its transcript.
 pub trait Transcribe {
     /// Shows each step with the fields that it has changed, what it has written and sent, and what it
-    /// has printed. In a notebook, a click on a step shows all nodes after that step.
+    /// has printed. In a notebook, the moving picture of the run comes first, with all fields of the nodes.
     ///
     /// ```
     /// # use pillars::prelude::*;
@@ -52,14 +61,15 @@ impl Transcribe for Replay {
 pub struct Transcript(ToldRun);
 
 impl Transcript {
-    /// The whole run as text, with nothing abridged. `Lab::repeat` takes its steps again.
+    /// The whole run as text. `Lab::repeat` takes its steps again. If the states of all steps have more
+    /// than 20 MB together, the earliest steps lack their changes, and the text says so.
     pub fn text(&self) -> String {
         self.lines(false).chain([self.verdict()]).collect::<Vec<_>>().join("\n")
     }
 
     /// The whole run as a page of HTML to step through, which needs no other file.
     pub fn page(&self) -> String {
-        stepping::page(&self.0)
+        motion::page("A run, step by step", &(verdict(&self.0.run) + &self.html_of(PAGED)))
     }
 
     fn verdict(&self) -> String {
@@ -71,9 +81,46 @@ impl Transcript {
         self.lines(true).map(|line| cut(&line, LINE)).collect::<Vec<_>>().join("\n")
     }
 
-    /// The steps and the states beside them, as HTML for a notebook.
+    /// The picture and the steps, as HTML for a notebook.
     pub(crate) fn html(&self) -> String {
-        stepping::html(&self.0, self.0.steps.len() <= LISTED)
+        self.html_of(MOST)
+    }
+
+    /// The picture has at most this many steps, and the list has all.
+    fn html_of(&self, most: usize) -> String {
+        let film = film(&self.0.run, self.0.run.stepper().ending(most));
+        let mut shown = film.json();
+        shown["showsFields"] = true.into();
+        let line = |text: &str, indent: usize| {
+            let style = format!("padding-left:{}em;text-indent:-1em", indent + 1);
+            format!("<div style=\"{style}\">{}</div>", content(&cut(text, LONG_LINE)))
+        };
+        let step = |step: &Told| {
+            let details = step.changes.iter().chain(&step.effects).chain(&step.printed);
+            let details: String = details.map(|it| line(it, 2)).collect();
+            format!(
+                "<div><b>{}. {}</b>{details}</div>",
+                step.number,
+                content(&cut(&step.line, LONG_LINE))
+            )
+        };
+        let steps: String =
+            self.0.steps.iter().filter(|it| !it.is_plain_start()).map(step).collect();
+        let calls: String = self.0.calls().iter().map(|call| line(call, 0)).collect();
+        format!(
+            "{}{}<div class=\"pillars-transcript\" tabindex=\"0\" style=\"{LIST}\">{}{steps}</div>{}",
+            PROJECTOR.element(&shown, &figure::page(&Still::of(&film))),
+            PROJECTOR.script(),
+            self.omission().map(|it| line(&it, 0)).unwrap_or_default(),
+            folded("The calls", &calls)
+        )
+    }
+
+    fn omission(&self) -> Option<String> {
+        let steps = counted(self.0.outlined, "step");
+        (self.0.outlined > 0).then(|| {
+            format!("The states are so large that the changes in the first {steps} are left out.")
+        })
     }
 
     fn lines(&self, is_abridged: bool) -> impl Iterator<Item = String> {
@@ -108,6 +155,7 @@ impl Transcript {
             counted(count, "step")
         )];
         lines.push("A message that no step receives is lost or late.".to_owned());
+        lines.extend(self.omission());
         if is_long {
             lines.push("A step that is like several earlier ones has only names under it, after “like before”.".to_owned());
         }
@@ -164,7 +212,6 @@ impl fmt::Debug for Transcript {
 
 impl Rich for Transcript {
     fn bundle(&self) -> Bundle {
-        Bundle::plain(self.to_string())
-            .with("text/html", super::verdict(&self.0.run) + &self.html())
+        Bundle::plain(self.to_string()).with("text/html", verdict(&self.0.run) + &self.html())
     }
 }

@@ -1,26 +1,9 @@
 //! Pieces of text and HTML for runs. Colours are translucent, so that they suit light and dark pages.
 
-use crate::text::content;
-use pillars_models::tools::number::grouped;
+use crate::text::{content, cut};
 
 /// The most characters of a verdict.
 pub const VERDICT: usize = 1500;
-
-/// "1 step", "1,200 steps".
-pub fn counted(count: usize, what: &str) -> String {
-    format!("{} {what}{}", grouped(count), if count == 1 { "" } else { "s" })
-}
-
-/// The text, with an ellipsis for its middle if it has more than `most` characters.
-pub fn cut(text: &str, most: usize) -> String {
-    let count = text.chars().count();
-    if count <= most {
-        return text.to_owned();
-    }
-    let end = most / 3;
-    let start = text.chars().take(most - end - 1);
-    start.chain(['…']).chain(text.chars().skip(count - end)).collect()
-}
 
 /// A verdict as plain text. `holds` is `None` if the question is still open.
 pub fn marked(holds: Option<bool>, text: &str) -> String {

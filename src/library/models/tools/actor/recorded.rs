@@ -14,7 +14,8 @@ impl Replay {
     /// first `outlined` steps lack details, as in [`Replay::visit_in_detail_after`].
     pub fn recording(&self, outlined: usize) -> Recording {
         let nodes = (0..self.nodes.len()).map(|node| self.design.roles.name(node)).collect();
-        let mut recording = Recording { nodes, ..Recording::default() };
+        let nodes_are_clients = self.design.has_patient_clients;
+        let mut recording = Recording { nodes, nodes_are_clients, ..Recording::default() };
         let (mut steps, mut flying, mut entries) = (self.steps.iter(), vec![], 0);
         self.design.visit(&self.steps, &self.lines, outlined, &mut |world, view, letter| {
             let Some(step) = steps.next() else { return };
@@ -43,7 +44,7 @@ impl Replay {
             });
         });
         if let Some((broken, last)) = self.broken().zip(recording.moments.last_mut()) {
-            last.alarms.push(format!("{} broken", broken.property));
+            last.alarms.push(format!("this breaks “{}”", broken.property));
         }
         recording
     }

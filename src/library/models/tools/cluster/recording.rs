@@ -14,6 +14,8 @@ pub struct Recording {
     pub moments: Vec<Moment>,
     /// The messages between the nodes.
     pub messages: Vec<Sent>,
+    /// Whether the node that gets a call is itself the client, as in the labs.
+    pub nodes_are_clients: bool,
     /// The time at which the record ends, if the run was too long to be recorded whole.
     pub cut_short: Option<f64>,
 }
@@ -197,6 +199,6 @@ impl Recording {
             }
             Moment { after: Some(view.clone()), ..moment }
         };
-        Self { moments: all.into_iter().map(changed).collect(), nodes, messages, cut_short: None }
+        Self { moments: all.into_iter().map(changed).collect(), nodes, messages, ..Self::default() }
     }
 }

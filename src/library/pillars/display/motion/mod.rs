@@ -124,8 +124,8 @@ fn without(mut html: &str, [before, after]: [&str; 2], mut removed: impl FnMut(&
 /// then share one scope.
 fn compact(source: &str) -> String {
     let is_needed = |line: &&str| {
-        !line.is_empty()
-            && !["//", "/*", "* ", "*/", "import "].iter().any(|it| line.starts_with(it))
+        let is_remark = ["//", "/*", "* ", "*/", "import "].iter().any(|it| line.starts_with(it));
+        !is_remark && !["", "*"].contains(line)
     };
     let lines = source.lines().map(str::trim).filter(is_needed);
     lines.flat_map(|line| [line.strip_prefix("export ").unwrap_or(line), "\n"]).collect()

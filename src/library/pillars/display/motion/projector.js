@@ -71,7 +71,8 @@ export function define(tag, style, begin) {
 
     fit() {
       const width = this.controls.element.clientWidth;
-      if (width !== this.controls.width) this.controls.resize(width);
+      // A hidden picture keeps its layout.
+      if (width && width !== this.controls.width) this.controls.resize(width);
     }
   }
   customElements.define(tag, MovingPicture);

@@ -1,51 +1,37 @@
 //! A game against a protocol: its branches, and the reader's place in them.
 
-use pillars_models::tools::actor::{NextStep, NodeView, Replay, StepKind};
-use std::collections::BTreeMap;
+use pillars_models::tools::actor::{NextStep, Replay, StepKind};
 
 /// What the reader can do.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Move {
-    /// Takes the step with this line, if it is still possible and of this kind.
-    Take(StepKind, String),
-    Undo,
-    Redo,
+    /// Takes the possible step with this index.
+    Take(usize),
+    /// Lets all messages arrive.
+    Deliver,
     /// Goes to the state after this many steps of the current branch.
     GoTo(usize),
     /// Goes to the end of the branch with this index.
     Switch(usize),
-    /// Shows the next page of a list.
-    Turn(List),
+    /// Brings a node of a large system into the picture.
+    Show(usize),
 }
 
-/// A list that may be too long to be shown whole. All but the first belong to a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum List {
-    Nodes,
-    Events(usize),
-    Requests(usize),
-    InFlight(usize),
-    Arrived(usize),
-}
-
-/// The run up to the reader's place, and all that is shown of it. Making one runs the reader's code, which may panic.
+/// The run up to the reader's place, and what can happen next. Making one runs the reader's code, which may panic.
 pub struct Position {
     pub run: Replay,
-    pub nodes: Vec<NodeView>,
-    /// The nodes before the last step.
-    pub before: Vec<NodeView>,
     pub possible: Vec<NextStep>,
 }
 
 impl Position {
-    fn new(run: Replay, before: Vec<NodeView>) -> Self {
-        Self { nodes: run.nodes(), possible: run.possible(), before, run }
+    fn new(run: Replay) -> Self {
+        let mut possible = run.possible();
+        possible.extend((0..run.nodes().len()).filter_map(|node| run.cut(node)));
+        Self { possible, run }
     }
 
     fn within(branch: &Replay, steps: usize) -> Self {
-        let run = if steps < branch.steps().len() { branch.prefix(steps) } else { branch.clone() };
-        let before = run.prefix(run.steps().len().saturating_sub(1)).nodes();
-        Self::new(run, before)
+        Self::new(if steps < branch.steps().len() { branch.prefix(steps) } else { branch.clone() })
     }
 }
 
@@ -54,14 +40,14 @@ pub struct Game {
     pub branches: Vec<Replay>,
     pub branch: usize,
     pub now: Position,
-    /// How often the page of each list has been turned.
-    turns: BTreeMap<List, usize>,
+    /// The node that the reader has asked to see.
+    pub chosen: Option<usize>,
 }
 
 impl Game {
     pub fn new(start: &Replay) -> Self {
         let now = Position::within(start, usize::MAX);
-        Self { branches: vec![start.clone()], branch: 0, now, turns: BTreeMap::new() }
+        Self { branches: vec![start.clone()], branch: 0, now, chosen: None }
     }
 
     /// The number of steps up to the reader's place.
@@ -69,59 +55,56 @@ impl Game {
         self.now.run.steps().len()
     }
 
-    /// The number of steps of the current branch.
-    pub fn end(&self) -> usize {
-        self.branches[self.branch].steps().len()
-    }
-
-    pub fn turns(&self, list: List) -> usize {
-        self.turns.get(&list).copied().unwrap_or(0)
+    /// Whether a message in flight can arrive.
+    pub fn can_deliver(&self) -> bool {
+        self.now.possible.iter().any(|it| it.kind == StepKind::Receive)
     }
 
     /// Makes a move. If it is refused, or if the reader's code panics, the game stays as it was.
     pub fn make(&mut self, wanted: &Move) -> Result<(), String> {
-        match wanted {
-            Move::Take(kind, line) => return self.take(*kind, line),
-            Move::Undo => self.go(self.branch, self.at().saturating_sub(1)),
-            Move::Redo => self.go(self.branch, self.at() + 1),
-            Move::GoTo(step) => self.go(self.branch, *step),
-            Move::Switch(branch) if *branch == self.branch => {}
-            Move::Switch(branch) => self.go(*branch, usize::MAX),
-            Move::Turn(list) => *self.turns.entry(*list).or_default() += 1,
+        match *wanted {
+            Move::Take(step) => {
+                let step = self.now.possible.get(step).ok_or("That step is not possible here.")?;
+                return self.take(&step.line.clone());
+            }
+            Move::Deliver if self.can_deliver() => return self.take("all messages arrive"),
+            Move::Deliver => {}
+            Move::GoTo(step) => self.go(self.branch, step),
+            Move::Switch(branch) if branch == self.branch => {}
+            Move::Switch(branch) => self.go(branch, usize::MAX),
+            Move::Show(node) => self.chosen = Some(node),
         }
         Ok(())
     }
 
     fn go(&mut self, branch: usize, steps: usize) {
         if let Some(run) = self.branches.get(branch) {
-            self.arrive(Position::within(run, steps));
+            self.now = Position::within(run, steps);
             self.branch = branch;
         }
     }
 
-    fn take(&mut self, kind: StepKind, line: &str) -> Result<(), String> {
-        let is_offered = self.now.possible.iter().any(|it| it.kind == kind && it.line == line);
-        let run = is_offered.then(|| self.now.run.then(line));
-        let Some(run) = run.filter(|run| run.steps().len() > self.at()) else {
-            return Err(format!("The step “{line}” is not possible here."));
-        };
-        let next = Position::new(run.clone(), self.now.nodes.clone());
+    fn take(&mut self, line: &str) -> Result<(), String> {
+        let run = self.now.run.then(line);
+        if let Some(why) = run.stopped() {
+            return Err(format!("The move is not made: {why}."));
+        }
+        let next = Position::new(run.clone());
         let has_it = |branch: &usize| self.branches[*branch].steps().starts_with(run.steps());
+        let continues = |branch: &Replay| run.steps().starts_with(branch.steps());
         match std::iter::once(self.branch).chain(0..self.branches.len()).find(has_it) {
             Some(branch) => self.branch = branch,
-            None if self.at() == self.end() => self.branches[self.branch] = run,
             None => {
-                self.branch = self.branches.len();
-                self.branches.push(run);
+                self.branch =
+                    self.branches.iter().position(continues).unwrap_or(self.branches.len());
+                match self.branches.get_mut(self.branch) {
+                    Some(branch) => *branch = run,
+                    None => self.branches.push(run),
+                }
             }
         }
-        self.arrive(next);
+        self.now = next;
         Ok(())
-    }
-
-    fn arrive(&mut self, position: Position) {
-        self.now = position;
-        self.turns.retain(|list, _| *list == List::Nodes);
     }
 
     /// The earlier branch with which this one has the most steps in common, and their number.

@@ -1,20 +1,20 @@
-//! Playing the adversary: a board of widgets on which the reader chooses each step of a run. Below
-//! it is an ordinary output with the run so far, which a saved notebook keeps.
+//! Playing the adversary: a board on which the reader chooses each step of a run in its moving picture. Below it is
+//! an ordinary output with the run so far, which a saved notebook keeps.
 
 mod board;
 mod game;
-mod screen;
+mod news;
 mod test_cell;
 
-use super::model::Model;
 use crate::cell;
 use crate::chart::figure::on_screen;
 use crate::display::{self, Bundle, Handle};
 use crate::runs::record;
-use board::Extras;
+use board::Board;
 use game::{Game, Move};
+use news::news;
 use pillars_models::tools::actor::{Fuzzed, ModelCheck, Replay, Service, System};
-use screen::{Input, Screen};
+use serde_json::Value;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -22,10 +22,10 @@ use std::rc::Rc;
 /// Lets you play the adversary against a `System`, from its start, from a `Replay`, or from the
 /// counterexample of `fuzz` or `model_check`.
 pub trait Play {
-    /// Shows the nodes with a button for each step that can happen next: a message arrives, is lost
-    /// or is repeated, a timer fires, a sync completes, a node crashes or restarts, a client sends
-    /// a request. Each step is checked against the promises. Another step after an undo begins a
-    /// new branch, and a box has the schedule as a test, to copy into a cell.
+    /// Shows the moving picture of the run, in which you choose what happens next. Click a message to
+    /// deliver or lose it. Click a node to fire its timer, complete its sync, send it a request, crash
+    /// or restart it, or cut it off. Each step is checked against the promises. Another step after
+    /// going back begins a new branch, and a box has the schedule as a test, to copy into a cell.
     ///
     /// ```
     /// # use pillars::prelude::*;
@@ -45,9 +45,9 @@ pub trait Play {
     /// system.model_check().play(); // from the counterexample
     /// ```
     ///
-    /// The buttons need a running kernel. A saved notebook contains the run as it stood, without
-    /// them. After a crash of the cell's process, run the cell again. Only the 12 boards that were
-    /// opened or used last keep their buttons.
+    /// The moves need a running kernel. A saved notebook contains the run as it stood. After a crash
+    /// of the cell's process, run the cell again. Only the 12 boards that were opened or used last
+    /// take moves.
     fn play(&self);
 }
 
@@ -61,12 +61,17 @@ impl Play for Replay {
     fn play(&self) {
         // Run the reader's code before opening any widget, so that a panic ends the cell like any other panic.
         let (game, first) = (Game::new(self), record(self));
-        let (screen, extras) = Default::default();
-        let session = Rc::new(RefCell::new(Session { game, screen, extras, output: None }));
-        let board = session.borrow_mut().draw(&session);
-        display::display(board.view("(run this cell to play the adversary)"));
-        session.borrow_mut().output = Some(display::display(first));
+        let news = news(&game, 0, 0);
+        let board = Board::open(&game, &news);
+        display::display(board.whole.view("(run this cell to play the adversary)"));
+        let (moves, output) = (board.moves.clone(), display::display(first));
+        let session = Session { game, board, output, news, turn: 0, version: 0 };
+        let session = Rc::new(RefCell::new(session));
         keep(&session);
+        moves.on_change(move |change, is_elsewhere| {
+            session.borrow_mut().hears(change, is_elsewhere);
+            keep(&session);
+        });
     }
 }
 
@@ -96,47 +101,38 @@ fn play_found(found: Option<Replay>, why_not: &str) {
 /// A game with its widgets and its output.
 struct Session {
     game: Game,
-    screen: Screen,
-    extras: Extras,
-    output: Option<Handle>,
+    board: Board,
+    output: Handle,
+    news: Value,
+    /// The number of moves, and of those that were more than a look at another step.
+    turn: usize,
+    version: usize,
 }
 
 type Shared = Rc<RefCell<Session>>;
 
-const ANEW: &str = "<p>The page was reloaded: this run follows the board. The one below, which is saved with the \
-                    notebook, will do so again after you run the cell.</p>";
-
 impl Session {
-    fn draw(&mut self, shared: &Shared) -> Model {
-        let listen = |model: &Model, input: Input| {
-            let shared = shared.clone();
-            model.on_change(move |change, elsewhere| {
-                if let Some(wanted) = input.meaning(change) {
-                    shared.borrow_mut().make(&wanted, elsewhere, &shared);
-                    keep(&shared);
-                }
-            });
-        };
-        self.screen.show(board::board(&self.game, &self.extras), &listen)
-    }
-
-    fn make(&mut self, wanted: &Move, elsewhere: bool, shared: &Shared) {
-        let make = || self.game.make(wanted).map(|()| record(&self.game.now.run));
-        let made = cell::attempt(|| on_screen(make));
-        let made = made.and_then(|made| made);
-        self.extras.moves += 1;
-        self.extras.trouble = made.as_ref().err().cloned();
-        if matches!(wanted, Move::Take(..)) {
-            self.screen.retire(wanted);
+    fn hears(&mut self, change: &Value, is_elsewhere: bool) {
+        let Some(wanted) = board::wanted(change, self.turn) else { return };
+        self.turn += 1;
+        self.version += usize::from(!matches!(wanted, Move::GoTo(_)));
+        let make = || self.game.make(&wanted).map(|()| news(&self.game, self.turn, self.version));
+        let made = cell::attempt(make).and_then(|made| made);
+        match &made {
+            Ok(news) => self.news.clone_from(news),
+            Err(_) => self.news["turn"] = self.turn.into(),
         }
-        if let Some(record) =
-            made.as_ref().ok().filter(|_| elsewhere || self.extras.record.is_some())
+        self.board.show(
+            &self.game,
+            &self.news,
+            made.as_ref().err().map(String::as_str),
+            is_elsewhere,
+        );
+        // The reader waits for the board, and not for this.
+        if let Ok(record) =
+            made.and_then(|_| cell::attempt(|| on_screen(|| record(&self.game.now.run))))
         {
-            self.extras.record = Some(display::player::page(record) + ANEW);
-        }
-        self.draw(shared);
-        if let (Ok(record), Some(output)) = (made, &self.output) {
-            output.update(record);
+            self.output.update(record);
         }
     }
 }
@@ -159,7 +155,7 @@ fn keep(session: &Shared) {
         (open.len() > BOARDS).then(|| open.pop_front()).flatten()
     });
     if let Some(oldest) = oldest {
-        oldest.borrow_mut().screen.close();
+        oldest.borrow().board.close();
     }
 }
 

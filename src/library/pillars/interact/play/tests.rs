@@ -1,14 +1,13 @@
-use super::board::{Extras, board};
-use super::game::{Game, List, Move};
-use super::screen::{Input, Widget};
+use super::board::wanted;
+use super::game::{Game, Move};
+use super::news::news;
 use super::test_cell::{literal, test_cell};
-use crate::runs::tests::{TWO_LEADERS, election, loners};
-use pillars_models::tools::actor::StepKind;
-use std::collections::BTreeSet;
+use crate::runs::tests::{TWO_LEADERS, election};
+use serde_json::{Value, json};
 
 fn take(game: &mut Game, line: &str) {
-    let step = game.now.possible.iter().find(|it| it.line == line).unwrap();
-    game.make(&Move::Take(step.kind, line.to_owned())).unwrap();
+    let step = game.now.possible.iter().position(|it| it.line == line).unwrap();
+    game.make(&Move::Take(step)).unwrap();
 }
 
 fn times_out(game: &mut Game, node: usize) {
@@ -20,18 +19,8 @@ fn place(game: &Game) -> (usize, usize, Vec<usize>) {
     (game.branch, game.at(), game.branches.iter().map(|it| it.steps().len()).collect())
 }
 
-fn widgets(game: &Game) -> Vec<Widget> {
-    let (mut all, mut next) = (vec![], vec![board(game, &Extras::default())]);
-    while let Some(mut widget) = next.pop() {
-        next.extend(widget.children.take().into_iter().flatten());
-        all.push(widget);
-    }
-    all
-}
-
-fn clicks(game: &Game) -> Vec<Move> {
-    let enabled = widgets(game).into_iter().filter(|it| it.state["disabled"] == false);
-    enabled.filter_map(|it| it.input?.meaning(&serde_json::Value::Null)).collect()
+fn offers(game: &Game) -> Vec<Value> {
+    news(game, 0, 0)["offers"].as_array().unwrap().clone()
 }
 
 #[test]
@@ -43,10 +32,10 @@ fn another_step_after_an_undo_keeps_the_old_branch() {
     assert_eq!((place(&game), game.fork(1)), ((1, 2, vec![3, 2]), Some((0, 1))));
 
     // A step that another branch has taken leads into that branch.
-    game.make(&Move::Undo).unwrap();
+    game.make(&Move::GoTo(1)).unwrap();
     times_out(&mut game, 1);
     assert_eq!(place(&game), (0, 2, vec![3, 2]));
-    game.make(&Move::Redo).unwrap();
+    game.make(&Move::GoTo(3)).unwrap();
     assert_eq!(game.now.run.steps()[2], "node 2 times out: Timeout");
 
     game.make(&Move::Switch(1)).unwrap();
@@ -57,60 +46,59 @@ fn another_step_after_an_undo_keeps_the_old_branch() {
 #[test]
 fn moves_beyond_the_ends_stay_within_the_game() {
     let mut game = Game::new(&election(3).replay(TWO_LEADERS));
-    let moves = [(Move::Redo, 8), (Move::Switch(5), 8), (Move::GoTo(0), 0), (Move::Undo, 0)];
+    let moves = [(Move::GoTo(9), 8), (Move::Switch(5), 8), (Move::GoTo(0), 0), (Move::Deliver, 0)];
     for (wanted, at) in moves.into_iter().chain([(Move::GoTo(usize::MAX), 8)]) {
         game.make(&wanted).unwrap();
         assert_eq!((place(&game), game.now.run.holds()), ((0, at, vec![8]), at < 8));
     }
-    assert_eq!(Input::Step.meaning(&serde_json::json!({ "value": -1 })), None);
+    assert!(game.make(&Move::Take(0)).unwrap_err().contains("is not possible here"));
 }
 
 #[test]
-fn a_late_click_does_not_repeat_a_message() {
-    let mut game = Game::new(&election(3).replay("node 0 times out: Timeout"));
-    let click = Move::Take(StepKind::Receive, "node 1 receives from node 0: Ask(1)".to_owned());
-    game.make(&click).unwrap();
-    assert!(game.make(&click).unwrap_err().contains("is not possible here"));
-    assert_eq!(place(&game), (0, 2, vec![2]));
+fn a_click_from_an_earlier_turn_is_void() {
+    let written = |text: &str| wanted(&json!({ "value": text }), 4);
+    assert_eq!(written(r#"{"take": 2, "turn": 4}"#), Some(Move::Take(2)));
+    for void in [r#"{"take": 2, "turn": 3}"#, r#"{"deliver": 3}"#, r#"{"step": -1}"#, "{"] {
+        assert_eq!(written(void), None, "{void}");
+    }
 }
 
 #[test]
-fn every_possible_step_has_a_button_on_some_page() {
+fn delivering_all_continues_the_branch_that_has_delivered_some() {
+    let mut game = Game::new(
+        &election(3).replay("node 0 times out: Timeout\nnode 1 receives from node 0: Ask"),
+    );
+    game.make(&Move::GoTo(1)).unwrap();
+    game.make(&Move::Deliver).unwrap();
+    assert_eq!((place(&game), game.can_deliver()), ((0, 5, vec![5]), false));
+}
+
+#[test]
+fn each_offer_belongs_to_its_node_and_to_its_message() {
     let mut game = Game::new(&election(3).replay(&"node 0 times out: Timeout\n".repeat(20)));
     (1..=8).for_each(|term| take(&mut game, &format!("node 1 receives from node 0: Ask({term})")));
     take(&mut game, "node 2 crashes");
-    let mut seen = BTreeSet::new();
-    for _ in 0..4 {
-        let keys: BTreeSet<String> = widgets(&game).into_iter().map(|it| it.key).collect();
-        assert!(keys.len() == widgets(&game).len() && keys.len() < 100, "{}", keys.len());
-        for click in clicks(&game) {
-            match click {
-                Move::Take(kind, line) => drop(seen.insert((kind, line))),
-                Move::Turn(_) => game.make(&click).unwrap(),
-                _ => {}
-            }
+    let flights = news(&game, 0, 0)["film"]["flights"].clone();
+    assert!(offers(&game).iter().any(|it| it["text"] == "Cut off"));
+    for (offer, step) in offers(&game).iter().zip(&game.now.possible) {
+        assert_eq!((&offer["lane"], &offer["line"]), (&json!(step.node), &json!(step.line)));
+        let named = offer["flights"].as_array().unwrap();
+        assert_eq!(named.len(), usize::from(offer["group"] == "In flight"), "{offer}");
+        for flight in named.iter().map(|it| &flights[it.as_u64().unwrap() as usize]) {
+            assert!(
+                flight["to"] == step.node && step.line.ends_with(flight["text"].as_str().unwrap())
+            );
         }
     }
-    assert_eq!(seen, game.now.possible.iter().map(|it| (it.kind, it.line.clone())).collect());
 }
 
 #[test]
-fn many_nodes_are_shown_page_by_page() {
+fn any_node_of_a_large_system_can_be_brought_into_the_picture() {
     let mut game = Game::new(&election(14).replay(""));
-    let cards = |game: &Game| widgets(game).iter().filter(|it| it.key.starts_with("card ")).count();
-    assert_eq!(cards(&game), 12);
-    game.make(&Move::Turn(List::Nodes)).unwrap();
-    times_out(&mut game, 13);
-    assert_eq!(cards(&game), 2);
-}
-
-#[test]
-fn the_text_of_readers_stays_text_on_the_board() {
-    let mut game = Game::new(&loners(2, true, "<img src=x>").replay(""));
-    take(&mut game, "node 0 receives from node 1: \"<img src=x>\"");
-    let pages = widgets(&game).into_iter().filter(|it| it.name == "HTML");
-    let html: String = pages.map(|it| it.state["value"].to_string()).collect();
-    assert!(html.contains("&lt;img") && !html.contains("<img"));
+    let is_shown = |game: &Game| offers(game).iter().any(|it| it["line"] == "node 13 crashes");
+    assert!(!is_shown(&game) && news(&game, 0, 0)["others"][1] == json!([13, "node 13"]));
+    game.make(&Move::Show(13)).unwrap();
+    assert!(is_shown(&game));
 }
 
 #[test]

@@ -1,10 +1,15 @@
 //! The fields in the `Debug` text of a node, and how they differ from those in another.
 
+use crate::text::counted;
+use pillars_models::tools::actor::NodeView;
+
+/// The bytes from which a list has a line for each item.
+const LISTED: usize = 80;
 /// Two values are shown whole if together they have at most so many bytes.
 const SHORT: usize = 60;
 
 /// Splits a text at each `separator` outside of brackets and quotes, or gives `None` if those are not balanced.
-fn split(text: &str, separator: char) -> Option<Vec<&str>> {
+pub fn split(text: &str, separator: char) -> Option<Vec<&str>> {
     let (mut parts, mut start, mut depth, mut quote) = (vec![], 0, 0_usize, None);
     let mut chars = text.char_indices();
     while let Some((at, char)) = chars.next() {
@@ -25,7 +30,7 @@ fn split(text: &str, separator: char) -> Option<Vec<&str>> {
 }
 
 /// The names and values in the text of a struct, or `None` if the text has another form.
-pub(super) fn fields(text: &str) -> Option<Vec<(&str, &str)>> {
+pub fn fields(text: &str) -> Option<Vec<(&str, &str)>> {
     let is_name = |it: &str| it.chars().all(|it| it.is_alphanumeric() || it == '_');
     let (_, inner) = text.strip_suffix(" }")?.split_once(" { ").filter(|it| is_name(it.0))?;
     split(inner, ',')?
@@ -35,7 +40,7 @@ pub(super) fn fields(text: &str) -> Option<Vec<(&str, &str)>> {
 }
 
 /// The items in the text of a list or a set, which has these brackets.
-pub(super) fn items(text: &str, [open, close]: [char; 2]) -> Option<Vec<&str>> {
+pub fn items(text: &str, [open, close]: [char; 2]) -> Option<Vec<&str>> {
     split(text.strip_prefix(open)?.strip_suffix(close)?, ',')
 }
 
@@ -50,7 +55,7 @@ fn within(path: &str, field: &str) -> String {
 }
 
 /// The fields of a struct and of the structs in it, with paths such as `raft.term`.
-pub(super) fn leaves<'a>(path: &str, text: &'a str) -> Vec<(String, &'a str)> {
+pub fn leaves<'a>(path: &str, text: &'a str) -> Vec<(String, &'a str)> {
     let Some(fields) = fields(text) else { return vec![(path.to_owned(), text)] };
     let name = text.split(' ').next().unwrap_or_default();
     // The name of a variant is part of the value. That of a struct mostly repeats the name of its field.
@@ -60,7 +65,7 @@ pub(super) fn leaves<'a>(path: &str, text: &'a str) -> Vec<(String, &'a str)> {
 }
 
 /// A line for each part of a value that has changed, such as `raft.term: 1 → 2` or `log[3..]: + [7]`.
-pub(super) fn changes(path: &str, old: &str, new: &str) -> Vec<String> {
+pub fn changes(path: &str, old: &str, new: &str) -> Vec<String> {
     if old == new {
         return vec![];
     }
@@ -75,7 +80,7 @@ pub(super) fn changes(path: &str, old: &str, new: &str) -> Vec<String> {
     struct_changes(path, old, new).or_else(|| is_long.then(in_parts)?).unwrap_or_else(whole)
 }
 
-pub(super) fn labelled(path: &str, text: &str) -> String {
+pub fn labelled(path: &str, text: &str) -> String {
     if path.is_empty() { text.to_owned() } else { format!("{path}: {text}") }
 }
 
@@ -124,6 +129,40 @@ fn list_change(path: &str, old: &[&str], new: &[&str]) -> Vec<String> {
         }
     };
     [part('−', old), part('+', new)].into_iter().flatten().collect()
+}
+
+/// The fields, the timers and the disk of a node. A long list has a line for each of its last `most` items.
+pub fn state(node: &NodeView, most: usize) -> Vec<String> {
+    let fields = node.fields.replace('\n', " ");
+    let mut lines = vec![];
+    let mut add = |name: &str, whole: &str, items: Option<Vec<&str>>| {
+        let Some(items) = items.filter(|it| it.len() > 1 && whole.len() > LISTED) else {
+            return lines.push(labelled(name, whole));
+        };
+        let first = items.len().saturating_sub(most);
+        lines.extend(
+            (first > 0).then(|| format!("{name}: {}, then", counted(first, "earlier item"))),
+        );
+        lines.extend((first..items.len()).map(|at| format!("{name}[{at}]: {}", items[at])));
+    };
+    for (path, value) in leaves("", &fields) {
+        add(&path, value, items(value, ['[', ']']));
+    }
+    for (name, items) in lists(node) {
+        add(name, &items.join(", "), Some(items.iter().map(String::as_str).collect()));
+    }
+    lines
+}
+
+/// The timers and the disk of a node, each list with its name, unless it is empty.
+fn lists(node: &NodeView) -> impl Iterator<Item = (&'static str, &Vec<String>)> {
+    let lists = [
+        ("timers", &node.timers),
+        ("on disk", &node.synced),
+        ("not synced", &node.unsynced),
+        ("waits for the sync", &node.waiting),
+    ];
+    lists.into_iter().filter(|(_, items)| !items.is_empty())
 }
 
 #[cfg(test)]

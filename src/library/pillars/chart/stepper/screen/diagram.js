@@ -1,0 +1,154 @@
+// The space-time diagram. Time runs down, and each step has a row with its words, so no two labels meet.
+import { between, clamp, html, set, svg } from "../../../display/motion/elements.js";
+import { arrow, ink, sign } from "./film.js";
+import { roleColour } from "./nodes.js";
+
+// The height of a row in pixels, and of one that is folded.
+const [ROW, FOLDED] = [37, 5];
+
+export class Diagram {
+  // What is drawn: a step, and whether the rows are folded.
+  drawn = "";
+  height = 0;
+  gutter = 0;
+  gap = 0;
+  /** @type {number[]} the middle of each row */
+  rows = [];
+
+  /**
+   * @param {import("./film.js").Run} run
+   * @param {(step: number) => void} go
+   */
+  constructor(run, go) {
+    this.run = run;
+    this.go = go;
+    this.names = html("div", { class: "names" });
+    this.sheet = html("div", { class: "sheet" });
+    this.window = html("div", { class: "window" }, this.sheet);
+    // The sentences of the steps tell the same to a screen reader.
+    this.element = html("div", { class: "diagram", "aria-hidden": true }, this.names, this.window);
+  }
+
+  /** @param {number} lane */
+  x(lane) {
+    return this.gutter + this.gap * (lane + 0.5);
+  }
+
+  /**
+   * @param {number} width
+   * @param {number} height
+   */
+  layout(width, height) {
+    const { lanes, steps, unit } = this.run.film;
+    const longest = Math.max(...lanes.map((name) => 5.8 * name.length));
+    this.gutter = 10 + 7 * Math.max(4, steps[this.run.last].clock.length);
+    this.gap = Math.min(58, (0.54 * width - this.gutter) / lanes.length);
+    const isSlanted = longest + 4 > this.gap;
+    const top = isSlanted ? Math.min(longest, 96) * 0.72 + 16 : 20;
+    const names = lanes.map((name, lane) => html("span", { style: `left:${this.x(lane)}px` }, name));
+    set(this.names, { "data-slanted": isSlanted, style: `height:${top}px` });
+    this.names.replaceChildren(html("i", { style: `width:${this.gutter - 8}px` }, unit || "step"), ...names);
+    this.height = height - top;
+    this.window.style.height = `${this.height}px`;
+    this.drawn = "";
+  }
+
+  /** @param {number} position */
+  draw(position) {
+    const step = Math.ceil(position);
+    // At the failure, only its causes have room.
+    const isFolded = this.run.hasCauses && position === this.run.last;
+    if (this.drawn !== `${step} ${isFolded}`) {
+      this.drawn = `${step} ${isFolded}`;
+      this.arrange(isFolded);
+      this.drawRows(step, isFolded);
+    }
+    const now = between(this.rows[Math.floor(position)], this.rows[step], position % 1);
+    this.sheet.style.translate = `0 ${-this.top(now)}px`;
+  }
+
+  /** @param {boolean} isFolded */
+  arrange(isFolded) {
+    const { steps } = this.run.film;
+    const others = steps.filter((step) => !step.isCause).length;
+    const folded = clamp((this.height - ROW * (steps.length - others + 1)) / others, 60 / others, FOLDED);
+    let y = 0;
+    this.rows = steps.map((step, at) => {
+      const height = at === 0 ? 14 : isFolded && !step.isCause ? Math.min(folded, FOLDED) : ROW;
+      return (y += height) - height / 2;
+    });
+  }
+
+  /**
+   * The height at which the window begins, if it follows this one.
+   * @param {number} now
+   */
+  top(now) {
+    return clamp(now - 0.6 * this.height, 0, Math.max(0, this.rows[this.run.last] + ROW / 2 - this.height));
+  }
+
+  /**
+   * @param {number} now
+   * @param {boolean} isFolded
+   */
+  drawRows(now, isFolded) {
+    const { steps, flights, lanes } = this.run.film;
+    const top = this.top(this.rows[now]);
+    const shown = [...steps.keys()].filter((at) => Math.abs(this.rows[at] - top - this.height / 2) < this.height / 2 + 2 * ROW);
+    const [first, last] = [shown[0], shown[shown.length - 1]];
+    /** @param {number} at */
+    const isFaint = (at) => at > now || (this.run.hasCauses && !steps[at].isCause && at !== now);
+    const lines = svg("svg", { class: "lines" });
+    for (const lane of lanes.keys()) lines.append(...shown.map((at) => this.lane(lane, at, at >= now && now < this.run.last)));
+    for (const flight of flights) {
+      const { from, to, sent, end, isLost, kind } = flight;
+      if (sent > last || (end ?? sent) < first || (isFolded && end === undefined)) continue;
+      const start = [this.x(from), this.rows[sent]];
+      const whole = [this.x(to), end === undefined ? start[1] + ROW : this.rows[end]];
+      const length = Math.hypot(whole[0] - start[0], whole[1] - start[1]);
+      const part = end === undefined ? 14 / length : isLost ? 0.5 : 1 - 4 / length;
+      const tip = start.map((value, axis) => between(value, whole[axis], part));
+      const d = arrow(start, tip, end === undefined ? "none" : isLost ? "cross" : "head");
+      const isDim = this.run.hasCauses ? isFaint(end ?? sent) || end === undefined : sent > now;
+      lines.append(svg("path", { d, stroke: ink(kind), class: isDim ? "flight faint" : "flight", "data-now": end === now }));
+    }
+    for (const at of shown) {
+      const look = { r: isFaint(at) ? 2 : 3.5, class: steps[at].isAlarm ? "dot alarm" : isFaint(at) ? "dot faint" : "dot" };
+      lines.append(...(steps[at].lanes ?? []).map((lane) => svg("circle", { cx: this.x(lane), cy: this.rows[at], ...look })));
+    }
+    const told = shown.filter((at) => at > 0 && (!isFolded || steps[at].isCause));
+    this.sheet.replaceChildren(...told.map((at) => this.row(at, at === now, isFaint(at))), lines);
+  }
+
+  /**
+   * The piece of a lane after a step: wide in the colour of a role, and dashed while the node does not run.
+   * @param {number} lane
+   * @param {number} at
+   * @param {boolean} isFaint
+   */
+  lane(lane, at, isFaint) {
+    const { role, condition } = this.run.states[at][lane];
+    const d = `M${this.x(lane)} ${at ? this.rows[at] : 0}V${this.rows[at + 1] ?? this.rows[at] + ROW / 2}`;
+    const colour = condition ? undefined : roleColour(role);
+    const look = condition ? "down" : colour ? "role" : "plain";
+    return svg("path", { d, class: `lane ${look}${isFaint && colour ? " faint" : ""}`, style: colour && `stroke:${colour}` });
+  }
+
+  /**
+   * @param {number} at
+   * @param {boolean} isNow
+   * @param {boolean} isFaint
+   */
+  row(at, isNow, isFaint) {
+    const { clock, event = "", kind, result, isAlarm, sentence } = this.run.film.steps[at];
+    const first = html("span", { class: "line" }, ...(kind === undefined ? [] : [sign(kind)]), event);
+    const second = html("b", { class: "line" }, isAlarm ? "✗ " : "", result ?? "");
+    const left = this.gutter + this.gap * this.run.film.lanes.length + 6;
+    const words = html("span", { class: "words", style: `left:${left}px` }, ...[first, second].filter((it) => it.textContent));
+    const time = html("span", { class: "clock", style: `width:${this.gutter - 8}px` }, clock);
+    const place = `top:${this.rows[at] - ROW / 2}px;height:${ROW}px`;
+    const row = html("div", { class: isFaint ? "row soft" : "row", style: place, title: sentence }, time, words);
+    row.onclick = () => this.go(at);
+    return set(row, { "data-now": isNow && (isAlarm ? "alarm" : "now") });
+  }
+}

@@ -1,0 +1,106 @@
+// The whole picture of a run: the stage with the logs below it, and the space-time diagram beside them.
+import { NARROW } from "../../../display/motion/controls.js";
+import { html, svg } from "../../../display/motion/elements.js";
+import { Details, Popup, codeLine, fieldLines } from "./details.js";
+import { Diagram } from "./diagram.js";
+import { Run, sign } from "./film.js";
+import { Logs } from "./logs.js";
+import { Stage } from "./stage.js";
+
+/** @typedef {import("./film.js").Flight} Flight */
+
+// The distance between the two columns, in pixels.
+const COLUMNS_APART = 24;
+
+export class RunScene {
+  step = -1;
+
+  /**
+   * @param {import("./film.js").Film & {showsFields?: boolean}} film
+   * @param {import("../../../display/motion/controls.js").Controls} controls
+   * @param {(what: number | Flight) => HTMLElement[]} [moves] on a board, the buttons for a lane or a message
+   */
+  constructor(film, controls, moves) {
+    this.film = film;
+    this.title = film.title;
+    this.moves = moves;
+    this.run = new Run(film);
+    this.last = this.run.last;
+    this.stage = new Stage(this.run, (what, element, event) => this.click(what, element, event), moves !== undefined);
+    this.logs = new Logs(this.run);
+    this.diagram = new Diagram(this.run, (step) => controls.go(step));
+    this.details = new Details(this.run, film.showsFields ?? false);
+    this.left = html("div", {}, this.stage.element, this.logs.element);
+    this.columns = html("div", { class: "columns" }, this.left, this.diagram.element);
+    const notes = film.notes.map((note) => html("div", { class: "note soft" }, note));
+    this.element = html("div", { class: "run" }, this.columns, this.legend(), ...notes, this.details.element);
+    this.popup = new Popup(this.element);
+  }
+
+  legend() {
+    const { flights, kinds } = this.film;
+    const used = [...new Set(flights.map((flight) => flight.kind))].sort((one = Infinity, other = Infinity) => one - other);
+    const keys = used.slice(0, 14).map((kind) => html("span", {}, sign(kind), kind === undefined ? "call or answer" : (kinds[kind] ?? "others")));
+    const wall = svg("svg", { viewBox: "-7 -7 14 14" }, svg("path", { class: "wall", d: "M0-6V6" }));
+    if (this.run.cuts.some((links) => links.length)) keys.push(html("span", {}, wall, "link is cut"));
+    return html("div", { class: "legend" }, ...keys, ...this.logs.legend());
+  }
+
+  /** @param {number} step */
+  seconds(step) {
+    return this.film.steps[step].result ? 1.5 : 1.1;
+  }
+
+  /** @param {number} step */
+  place(step) {
+    const { steps, unit } = this.film;
+    return unit ? `${steps[step].clock} ${unit}, step ${step} of ${this.last}` : `step ${steps[step].clock} of ${steps[this.last].clock}`;
+  }
+
+  /** @param {number} step */
+  sentence(step) {
+    if (step > 0) return this.film.steps[step].sentence ?? "";
+    return this.moves ? "The start." : "The start. Play the run, or step through it. A click on a node or a message shows all of it.";
+  }
+
+  /** @param {number} width */
+  layout(width) {
+    const isNarrow = width < NARROW;
+    const left = isNarrow ? width : Math.round(0.53 * (width - COLUMNS_APART));
+    this.columns.style.gridTemplateColumns = isNarrow ? "100%" : `${left}px minmax(0, 1fr)`;
+    this.stage.layout(left);
+    this.logs.layout(left);
+    this.logs.draw(0);
+    const height = isNarrow ? Math.min(290, 90 + 37 * this.last) : Math.max(this.left.offsetHeight, Math.min(340, 90 + 37 * this.last));
+    this.diagram.layout(isNarrow ? width : width - left - COLUMNS_APART, height);
+  }
+
+  /** @param {number} position */
+  draw(position) {
+    if (this.step !== Math.ceil(position)) this.popup.close();
+    this.step = Math.ceil(position);
+    this.stage.draw(position);
+    this.logs.draw(this.run.seen(position));
+    this.diagram.draw(position);
+    this.details.draw(this.step);
+  }
+
+  /**
+   * @param {number | Flight} what
+   * @param {HTMLElement} element
+   * @param {MouseEvent} event
+   */
+  click(what, element, event) {
+    const { lanes } = this.film;
+    const moves = this.moves?.(what) ?? [];
+    if (this.popup.anchor === element) {
+      // On a board, a double click on a message delivers it.
+      if (event.detail === 2 && typeof what !== "number") moves[0]?.querySelector("button")?.click();
+      this.popup.close();
+    } else if (typeof what === "number") {
+      this.popup.open(element, lanes[what], [...moves, ...fieldLines(this.run, what, this.step)]);
+    } else {
+      this.popup.open(element, `From ${lanes[what.from]} to ${lanes[what.to]}`, [...moves, codeLine(what.text ?? what.label ?? "")]);
+    }
+  }
+}

@@ -1,0 +1,252 @@
+//! The still of a film, for print: the nodes after the last step, and the space-time diagram with a row for each step.
+
+use super::film::{Film, Flight, Step};
+use crate::chart::diagram::boxes;
+use crate::chart::diagram::sketch::{Sketch, light};
+use crate::chart::draw::{COLOURS, GRID, INK, MARGIN, OUTLINE, TEXT, TITLE};
+use crate::chart::figure::{Canvas, Failure, Picture};
+use crate::chart::placing::{Area, Point};
+use crate::chart::tips::Tip;
+use crate::text::{counted, cut};
+use plotters::coord::Shift;
+use plotters::prelude::{DrawingArea, RGBColor};
+
+const WIDTH: i32 = 1280;
+/// The most rows of the diagram, and the most arrows.
+const ROWS: usize = 20;
+const ARROWS: usize = 90;
+/// The height of a node's row, and the size of a box of its log.
+const NODE: i32 = 50;
+const BOX: i32 = 40;
+const SMALL: f64 = 24.0;
+/// The places of the columns: the nodes' labels and logs, and the first lane.
+const LABELS: i32 = 250;
+const LOGS: i32 = 720;
+const LANES: i32 = 170;
+
+/// The colours of roles, as in `screen/nodes.js`.
+const ROLES: [usize; 6] = [4, 0, 2, 3, 1, 5];
+
+pub struct Still {
+    sketch: Sketch,
+    height: i32,
+    words: String,
+    caption: String,
+}
+
+impl Still {
+    pub fn of(film: &Film) -> Self {
+        let has_causes = film.steps.iter().any(|it| it.is_cause);
+        // Of too many steps, those have a row in which something comes of it.
+        let has_row = |Step { told, is_cause, .. }: &Step| match has_causes {
+            true => *is_cause,
+            false => {
+                film.steps.len() <= ROWS + 1
+                    || !told.result.is_empty()
+                    || told.is_fault
+                    || told.is_alarm
+            }
+        };
+        let mut all: Vec<usize> =
+            (1..film.steps.len()).filter(|it| has_row(&film.steps[*it])).collect();
+        if all.len() < ROWS / 4 && !has_causes {
+            all = (1..film.steps.len()).collect();
+        }
+        let rows = match film.opens_at_end {
+            true => &all[all.len().saturating_sub(ROWS)..],
+            false => &all[..all.len().min(ROWS)],
+        };
+        let last = if film.opens_at_end {
+            film.steps.len() - 1
+        } else {
+            rows.last().copied().unwrap_or(0)
+        };
+        let mut still = Self {
+            sketch: Sketch::default(),
+            height: MARGIN,
+            words: words(film, last),
+            caption: String::new(),
+        };
+        if !film.title.is_empty() {
+            still.sketch.text((WIDTH / 2, MARGIN + 16), &film.title, TITLE, WIDTH - 2 * MARGIN);
+            still.height += 60;
+        }
+        still.nodes(film, last);
+        if !rows.is_empty() {
+            still.diagram(film, rows);
+        }
+        still.height += MARGIN;
+        still.caption = caption(film, rows.len(), last, has_causes);
+        still
+    }
+
+    /// A row for each node, with its label and the end of its log.
+    fn nodes(&mut self, film: &Film, step: usize) {
+        let states: Vec<_> =
+            (0..film.lanes.nodes.len()).map(|lane| film.state(lane, step)).collect();
+        let longest = states.iter().map(|it| it.skipped + it.entries.len()).max().unwrap_or(0);
+        if longest == 0 && states.iter().all(|it| it.words().is_empty() && it.condition.is_empty())
+        {
+            return;
+        }
+        let (first, pitch) = (longest.saturating_sub(12), BOX + BOX / 10);
+        let right = if longest > 0 { LOGS - 30 } else { WIDTH - MARGIN };
+        for index in first..longest {
+            let x = LOGS + pitch * (index - first) as i32 + BOX / 2;
+            self.sketch.text((x, self.height + 10), &(index + 1).to_string(), 20.0, BOX);
+        }
+        self.height += if longest > 0 { 26 } else { 0 };
+        for (name, state) in film.lanes.names.iter().zip(states) {
+            let y = self.height + NODE / 2;
+            let tint = state.role.map(|role| light(COLOURS[ROLES[role % ROLES.len()]]));
+            if let Some(tint) = tint.filter(|_| state.condition.is_empty()) {
+                let area = Area { left: MARGIN, top: y - BOX / 2, right, bottom: y + BOX / 2 };
+                self.sketch.block(area, tint, tint, 1);
+            }
+            let words =
+                if state.condition.is_empty() { state.words() } else { state.condition.clone() };
+            self.sketch.text_from((MARGIN + 12, y), name, TEXT, LABELS - MARGIN - 30);
+            self.sketch.text_from((LABELS, y), &cut(&words, 70), TEXT, right - LABELS - 10);
+            let entries =
+                state.entries.get(first.saturating_sub(state.skipped)..).unwrap_or_default();
+            let left = LOGS + pitch * state.skipped.saturating_sub(first) as i32;
+            boxes(&mut self.sketch, entries, (left, y), BOX);
+            self.height += NODE;
+        }
+        self.height += 24;
+    }
+
+    fn diagram(&mut self, film: &Film, rows: &[usize]) {
+        let lanes = film.lanes.names.len() as i32;
+        let gap = (520 / lanes).min(110);
+        let x = |lane: usize| LANES + gap * lane as i32;
+        // Names that would collide stand in several lines.
+        let longest =
+            film.lanes.names.iter().map(|it| it.chars().count() as i32).max().unwrap_or(0);
+        let lines = ((longest * 12 + 10 + gap - 1) / gap).clamp(1, 4);
+        let top = self.height + 28 * lines;
+        let pitch = (520 / rows.len() as i32).clamp(40, 64);
+        let bottom = top + pitch * rows.len() as i32 + 16;
+        for (lane, name) in film.lanes.names.iter().enumerate() {
+            let y = self.height + 14 + 28 * (lane as i32 % lines);
+            self.sketch.text((x(lane), y), name, 22.0, gap * lines - 6);
+            self.sketch.line(vec![(x(lane), top), (x(lane), bottom)], GRID, 3);
+        }
+        // A step without a row lies between the rows around it.
+        let y = |step: usize| match rows.binary_search(&step) {
+            Ok(row) => top + pitch * (row as i32 + 1) - 16,
+            Err(row) => top + pitch * row as i32 + pitch / 2 - 16,
+        };
+        let has_row = |step: usize| rows.contains(&step);
+        let is_drawn = |it: &&Flight| {
+            it.end.is_some_and(has_row) || rows.len() + 1 == film.steps.len() && has_row(it.sent)
+        };
+        for flight in film.flights.iter().filter(is_drawn).take(ARROWS) {
+            let end = flight.end.filter(|it| has_row(*it));
+            let from = (x(flight.from), y(flight.sent));
+            self.arrow(flight, from, (x(flight.to), end.map_or(from.1 + pitch, y)), end.is_some());
+        }
+        let left = x(lanes as usize - 1) + 50;
+        for &number in rows {
+            let (step, y) = (&film.steps[number], y(number));
+            let (radius, colour) = if step.told.is_alarm { (12, COLOURS[1]) } else { (7, INK) };
+            step.told.lanes.iter().for_each(|lane| self.sketch.dot((x(*lane), y), radius, colour));
+            self.sketch.text_to((LANES - 60, y), &step.clock, SMALL, LANES - 70);
+            let arrow = if step.told.result.is_empty() || step.told.event.is_empty() {
+                ""
+            } else {
+                " → "
+            };
+            let mark = if step.told.is_alarm { "✗ " } else { "" };
+            let words = format!("{mark}{}{arrow}{}", step.told.event, step.told.result);
+            let room = WIDTH - MARGIN - left;
+            self.sketch.text_from((left, y), &cut(&words, room as usize / 11), SMALL, room);
+        }
+        self.height = bottom;
+    }
+
+    /// A message that arrives reaches its lane. One that is lost ends halfway in a cross, and any other is a stub.
+    fn arrow(&mut self, flight: &Flight, from: Point, to: Point, ends: bool) {
+        let colour: RGBColor = flight.kind.map_or(OUTLINE, |kind| COLOURS[kind % 6]);
+        let length = f64::from(to.0 - from.0).hypot(f64::from(to.1 - from.1));
+        let along = |part: f64| {
+            let between = |a: i32, b: i32| a + (part * f64::from(b - a)) as i32;
+            (between(from.0, to.0), between(from.1, to.1))
+        };
+        match (ends, flight.is_lost) {
+            (true, false) => self.sketch.arrow(vec![from, along(1.0 - 7.0 / length)], colour, 3),
+            (true, true) => {
+                let (x, y) = along(0.5);
+                self.sketch.line(vec![from, (x, y)], colour, 3);
+                for side in [9, -9] {
+                    self.sketch.line(vec![(x - 9, y - side), (x + 9, y + side)], INK, 3);
+                }
+            }
+            (false, _) => self.sketch.line(vec![from, along(0.3)], light(colour), 3),
+        }
+    }
+}
+
+/// The title, and the nodes after a step.
+fn words(film: &Film, step: usize) -> String {
+    let state = |(lane, name): (usize, &String)| {
+        let state = film.state(lane, step);
+        let words =
+            if state.condition.is_empty() { state.words() } else { state.condition.clone() };
+        if words.is_empty() { name.clone() } else { format!("{name}, {words}") }
+    };
+    let states: Vec<String> = film.lanes.names.iter().enumerate().map(state).collect();
+    let title = if film.title.is_empty() { "A run" } else { &film.title };
+    format!(
+        "{title}. {}. {}: {}.",
+        counted(film.steps.len() - 1, "step"),
+        moment(film, step),
+        states.join("; ")
+    )
+}
+
+fn moment(film: &Film, step: usize) -> String {
+    match (step, film.unit.as_str()) {
+        (0, _) => "At the start".to_owned(),
+        (_, "") => format!("After step {}", film.steps[step].clock),
+        (_, unit) => format!("At {} {unit}", film.steps[step].clock),
+    }
+}
+
+fn caption(film: &Film, rows: usize, last: usize, has_causes: bool) -> String {
+    let steps = film.steps.len() - 1;
+    let which = match has_causes {
+        _ if steps == 0 => return "The nodes at the start.".to_owned(),
+        _ if rows == steps => "the steps".to_owned(),
+        true => format!("{rows} of the {steps} steps, which lead to the failure"),
+        false => format!("{rows} of the {steps} steps"),
+    };
+    let unit = if film.unit.is_empty() { String::new() } else { format!(", in {}", film.unit) };
+    let has_logs =
+        (0..film.lanes.nodes.len()).any(|lane| !film.state(lane, last).entries.is_empty());
+    let logs = if has_logs {
+        " A box is a log entry with its term; a thick border means committed."
+    } else {
+        ""
+    };
+    format!("{}, and {which}. Time runs down{unit}; arrows are messages.{logs}", moment(film, last))
+}
+
+impl Picture for Still {
+    fn size(&self) -> (u32, u32) {
+        (WIDTH as u32, self.height as u32)
+    }
+
+    fn words(&self) -> String {
+        self.words.clone()
+    }
+
+    fn caption(&self) -> Option<String> {
+        Some(self.caption.clone())
+    }
+
+    fn draw<DB: Canvas>(&self, area: &DrawingArea<DB, Shift>) -> Result<Vec<Tip>, Failure<DB>> {
+        self.sketch.draw(area)?;
+        Ok(vec![])
+    }
+}

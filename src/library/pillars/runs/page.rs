@@ -1,0 +1,182 @@
+//! An output about runs that is built part by part, as plain text and as HTML.
+
+use super::words::{banner, folded, marked, note};
+use crate::chart::figure;
+use crate::chart::stepper::{Film, MOST, PROJECTOR, Recorded as _, Step, Stepper, Still};
+use crate::display::{Bundle, player};
+use crate::text::{content, counted, cut, with_collapsed_hint};
+use pillars_models::tools::actor::Replay;
+use pillars_models::tools::fuzz::Mistake;
+
+/// The most steps that are listed as plain text and as HTML, and the most causes of a failure that are not folded.
+const LISTED: usize = 100;
+const SHOWN: usize = 40;
+const CAUSES: usize = 10;
+/// The most characters of a step.
+const LINE: usize = 160;
+const LIST: &str = "margin:.2em 0 .4em;padding-left:3.5em;font-size:90%;line-height:1.4";
+
+#[derive(Default)]
+pub(super) struct Page {
+    pub plain: Vec<String>,
+    pub html: String,
+    /// The first still, which has an image for print.
+    printed: Option<Bundle>,
+}
+
+/// Whether a run keeps its promises, or `None` if it does but has not reached the end of its schedule.
+pub(super) fn outcome(run: &Replay) -> Option<bool> {
+    run.stopped().is_none().then(|| run.holds())
+}
+
+/// The verdict on a run, as HTML. The picture shows the states, so the meaning of an invariant replaces their list.
+pub(crate) fn verdict(run: &Replay) -> String {
+    let words = match run.broken().zip(run.meaning()) {
+        Some((broken, meaning)) => {
+            format!("Step {} breaks the promise “{}”: {meaning}", broken.step, broken.property)
+        }
+        None => run.verdict(),
+    };
+    banner(outcome(run), &words)
+}
+
+/// The film of a run's picture, in which the causes of a failure are marked.
+pub(crate) fn film(run: &Replay, picture: Stepper) -> Film {
+    let mut film = picture.film();
+    if run.broken().is_some() {
+        film.blame(run.is_endless().then(|| run.cycle().map_or(0, |steps| steps.len())));
+    }
+    film
+}
+
+impl Page {
+    pub fn verdict(&mut self, holds: Option<bool>, text: &str) {
+        self.plain.push(marked(holds, text));
+        self.html += &banner(holds, text);
+    }
+
+    /// Adds the verdict on a run.
+    pub fn judged(&mut self, run: &Replay) {
+        self.plain.push(marked(outcome(run), &run.verdict()));
+        self.html += &verdict(run);
+    }
+
+    pub fn note(&mut self, text: &str) {
+        self.plain.push(text.to_owned());
+        self.html += &note(text);
+    }
+
+    /// Adds what has happened in no run.
+    pub fn never(&mut self, clauses: &[String]) {
+        if !clauses.is_empty() {
+            self.note(&format!("In all runs, {}.", clauses.join("; ")));
+        }
+    }
+
+    pub fn add(&mut self, part: &Bundle) {
+        self.plain.extend(part.text("text/plain").map(str::to_owned));
+        self.html += &player::page(part);
+    }
+
+    /// Adds parts that come first on a screen. In plain text they come last, where a terminal leaves them in view.
+    pub fn before_all(&mut self, add: impl FnOnce(&mut Self)) {
+        let rest = std::mem::take(&mut self.html);
+        add(self);
+        self.html += &rest;
+    }
+
+    /// Adds the picture of a run at its end, the causes of its failure, and its steps.
+    pub fn run(&mut self, run: &Replay) {
+        let film = film(run, run.stepper().ending(MOST));
+        let picture = self.picture(&film);
+        self.html += &(picture + &causes(&film));
+        self.steps(run);
+    }
+
+    /// Adds the simulated run that shows a mistake, if there is one.
+    pub fn simulated(&mut self, mistake: &Mistake, is_folded: bool) {
+        if mistake.run.processes.is_empty() {
+            return;
+        }
+        let mut film = Stepper::new("", "ms", &mistake.run).logs(&mistake.logs).ending(MOST).film();
+        // The fuzzer has left out messages, so only a run that ends in its violation can be followed back.
+        if film.steps.last().is_some_and(|it| it.told.is_alarm) {
+            film.blame(None);
+        }
+        let html = self.picture(&film) + &causes(&film);
+        self.html += &if is_folded { folded("The run", &html) } else { html };
+    }
+
+    fn picture(&mut self, film: &Film) -> String {
+        let still = Still::of(film);
+        self.printed.get_or_insert_with(|| figure::bundle(&still));
+        PROJECTOR.element(&film.json(), &figure::page(&still))
+    }
+
+    /// Lists the last steps. The list is folded, unless the handlers have printed something.
+    fn steps(&mut self, run: &Replay) {
+        let (steps, cycle) = (run.steps(), run.cycle().unwrap_or_default());
+        let printed = |text: &str| -> Vec<String> {
+            text.lines().map(|line| format!("│ {}", cut(line, LINE))).collect()
+        };
+        // A step, and then what it has printed.
+        let lines = |at: usize| {
+            let sign = if cycle.contains(&at) { "↻ " } else { "" };
+            [vec![format!("{sign}{}", cut(&steps[at], LINE))], printed(&run.printed()[at])].concat()
+        };
+        let left_out = |count: usize| {
+            (count > 0).then(|| {
+                format!("Left out: the first {}; .schedule() has all.", counted(count, "step"))
+            })
+        };
+        let first = steps.len().saturating_sub(LISTED);
+        self.plain.extend(left_out(first));
+        printed(&run.printed_at_start()).iter().for_each(|line| self.note(line));
+        let numbered = |at: usize| format!("{:3}. {}", at + 1, lines(at).join("\n     "));
+        self.plain.extend((first..steps.len()).map(numbered));
+
+        let has_printed = run.printed()[first..].iter().any(|it| !it.is_empty());
+        let first = if has_printed { first } else { steps.len().saturating_sub(SHOWN) };
+        let item =
+            |at| format!("<li>{}</li>", content(&lines(at).join("\n")).replace('\n', "<br>"));
+        let items: String = (first..steps.len()).map(item).collect();
+        let remark = left_out(first).map(|it| note(&it)).unwrap_or_default();
+        let list = format!("{remark}<ol start=\"{}\" style=\"{LIST}\">{items}</ol>", first + 1);
+        if !steps.is_empty() {
+            self.html += &if has_printed { list } else { folded("The schedule", &list) };
+        }
+    }
+
+    /// `class` names a further class of the HTML.
+    pub fn finish(self, class: &str) -> Bundle {
+        let script = if self.printed.is_some() { PROJECTOR.script() } else { "" };
+        let html = match class {
+            "" => self.html,
+            _ => format!("<div class=\"{class}\">{}</div>", self.html),
+        };
+        let html = with_collapsed_hint(&format!("<div class=\"pillars-run\">{html}{script}</div>"));
+        let printed = self.printed.unwrap_or_else(|| Bundle::plain(""));
+        printed.with("text/plain", self.plain.join("\n")).with("text/html", html)
+    }
+}
+
+/// The sentences of the steps that explain a failure, the last first.
+fn causes(film: &Film) -> String {
+    let item = |step: &Step| match film.unit.as_str() {
+        "" => format!("<li value=\"{}\">{}</li>", step.clock, content(&step.told.sentence)),
+        unit => format!("<li>{} {unit}: {}</li>", step.clock, content(&step.told.sentence)),
+    };
+    let tag = if film.unit.is_empty() { "ol" } else { "ul" };
+    let list = |items: &[String]| format!("<{tag} style=\"{LIST}\">{}</{tag}>", items.concat());
+    let items: Vec<String> =
+        film.steps.iter().rev().filter(|it| it.is_cause).take(SHOWN).map(item).collect();
+    let (open, rest) = items.split_at(items.len().min(CAUSES));
+    let rest = if rest.is_empty() { String::new() } else { folded("Earlier causes", &list(rest)) };
+    match open {
+        [] => String::new(),
+        _ => format!(
+            "<div class=\"pillars-causes\"><b>From the failure backwards</b>{}{rest}</div>",
+            list(open)
+        ),
+    }
+}
