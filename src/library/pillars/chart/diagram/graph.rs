@@ -3,7 +3,7 @@
 use super::super::draw::{COLOURS, MARGIN, TEXT};
 use super::super::placing::{Area, Point};
 use super::sketch::light;
-use super::{Diagram, TOP, WIDTH};
+use super::{Diagram, TOP, WIDTH, at_most};
 use crate::text::printable;
 use plotters::style::{RGBColor, WHITE};
 use std::collections::BTreeSet;
@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 const ROW: i32 = 170;
 const HEIGHT: i32 = 84;
 const MOST: usize = 6;
+const MOST_ARROWS: usize = 200;
 const GREY: RGBColor = RGBColor(100, 100, 100);
 /// About the width of a letter in a label.
 const LETTER: i32 = 15;
@@ -28,7 +29,8 @@ impl Diagram {
     /// ```
     ///
     /// # Panics
-    /// If there are not 1 to 6 rows and columns, or if an arrow names no box.
+    /// If there are not 1 to 6 rows and columns, if there are more than 200 arrows, or if an arrow
+    /// names no box.
     #[track_caller]
     pub fn graph<const COLUMNS: usize>(
         title: &str,
@@ -40,6 +42,7 @@ impl Diagram {
             "Diagram::graph: there must be 1 to {MOST} rows and columns, but there are {} and {COLUMNS}",
             rows.len()
         );
+        at_most(MOST_ARROWS, "arrows", arrows.len(), "graph");
         let column = (WIDTH - 2 * MARGIN) / COLUMNS as i32;
         let size = ((column * 2 / 3).min(330), HEIGHT);
         let mut boxes: Vec<(&str, &str, Point)> = vec![];

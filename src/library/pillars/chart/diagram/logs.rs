@@ -3,13 +3,14 @@
 use super::super::draw::{COLOURS, GRID, INK, TEXT};
 use super::super::placing::{Area, Point};
 use super::sketch::{Sketch, light};
-use super::{Diagram, MARGIN, TOP, WIDTH, listed};
+use super::{Diagram, MARGIN, TOP, WIDTH, at_most, listed};
 use crate::tools::cluster::LogEntry;
 
 const ROW: i32 = 76;
 const BOX: i32 = 56;
 /// The horizontal position at which the boxes start.
 const NAMES: i32 = 170;
+const MOST_LOGS: usize = 100;
 
 impl Diagram {
     /// Draws the replicated logs of all nodes at one moment. Each box is an entry with the term in
@@ -20,7 +21,12 @@ impl Diagram {
     /// let (outcome, _) = Scenario::nodes(3).until(400.0).trace(Raft::new, 0);
     /// display(Diagram::logs("After 400 ms", &outcome.logs_at(400.0)));
     /// ```
+    ///
+    /// # Panics
+    /// If there are more than 100 logs.
+    #[track_caller]
     pub fn logs(title: &str, logs: &[Vec<LogEntry>]) -> Self {
+        at_most(MOST_LOGS, "logs", logs.len(), "logs");
         let terms = |log: &Vec<LogEntry>| match log.is_empty() {
             true => "nothing".to_owned(),
             false => log.iter().map(|it| it.term.to_string()).collect::<Vec<_>>().join(" "),

@@ -16,6 +16,7 @@ use super::draw::{MARGIN, TITLE};
 use super::figure::{self, Canvas, Failure, Picture};
 use super::tips::Tip;
 use crate::display::{Bundle, Rich};
+use pillars_models::tools::number::grouped;
 use plotters::coord::Shift;
 use plotters::prelude::DrawingArea;
 use sketch::Sketch;
@@ -75,6 +76,17 @@ impl Picture for Diagram {
         self.sketch.draw(area)?;
         Ok(vec![])
     }
+}
+
+/// Refuses a diagram with too many parts, before any time is spent on them.
+#[track_caller]
+fn at_most(most: usize, what: &str, count: usize, diagram: &str) {
+    assert!(
+        count <= most,
+        "Diagram::{diagram}: at most {} {what} can be shown, but there are {}; draw fewer",
+        grouped(most),
+        grouped(count)
+    );
 }
 
 /// Joins words: "a", "a and b", "a, b and c".

@@ -3,7 +3,7 @@
 use super::super::draw::{COLOURS, INK, OUTLINE, TEXT};
 use super::super::placing::Area;
 use super::sketch::light;
-use super::{Diagram, MARGIN, TOP, WIDTH, listed};
+use super::{Diagram, MARGIN, TOP, WIDTH, at_most, listed};
 use crate::state::quorum::QuorumSystem;
 use plotters::style::WHITE;
 
@@ -12,6 +12,7 @@ const ROW: i32 = 96;
 const NAMES: i32 = 300;
 /// The largest number of nodes.
 const MOST: usize = 25;
+const MOST_SETS: usize = 100;
 
 impl Diagram {
     /// Draws a read quorum and a write quorum of a system and highlights the nodes that they share.
@@ -47,7 +48,7 @@ impl Diagram {
     /// ```
     ///
     /// # Panics
-    /// If there are more than 25 nodes, or a set contains an index that does not exist.
+    /// If there are more than 25 nodes or 100 sets, or a set contains an index that does not exist.
     #[track_caller]
     pub fn sets(title: &str, nodes: &[&str], sets: &[(&str, &[usize])]) -> Self {
         let count = nodes.len();
@@ -55,6 +56,7 @@ impl Diagram {
             count <= MOST,
             "Diagram::sets: at most {MOST} nodes can be told apart, but there are {count}; draw fewer"
         );
+        at_most(MOST_SETS, "sets", sets.len(), "sets");
         if let Some((name, _)) = sets.iter().find(|(_, set)| set.iter().any(|node| *node >= count))
         {
             panic!(

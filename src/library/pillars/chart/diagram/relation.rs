@@ -4,6 +4,7 @@ use super::super::draw::{COLOURS, MARGIN, TEXT};
 use super::super::placing::Area;
 use super::sketch::light;
 use super::{Diagram, TOP, WIDTH, listed};
+use std::collections::BTreeSet;
 
 const BOX: (i32, i32) = (380, 62);
 const ROW: i32 = 84;
@@ -24,6 +25,7 @@ impl Diagram {
     /// If there is no pair, or a column has more than 12 boxes.
     #[track_caller]
     pub fn relation(title: &str, pairs: &[(&str, &str)]) -> Self {
+        let pairs = distinct(pairs.iter().copied());
         let mut left = distinct(pairs.iter().map(|pair| pair.0));
         left.sort_unstable();
         let right = distinct(pairs.iter().map(|pair| pair.1));
@@ -48,7 +50,7 @@ impl Diagram {
         };
         let colour = |item: &str| COLOURS[place(&right, item).unwrap_or_default() % COLOURS.len()];
         let (inner, outer) = (MARGIN + BOX.0, WIDTH - MARGIN - BOX.0);
-        for (from, to) in pairs {
+        for (from, to) in &pairs {
             let ends = vec![(inner, level(&left, from)), (outer, level(&right, to))];
             drawn.sketch.line(ends, colour(to), 4);
         }
@@ -62,12 +64,8 @@ impl Diagram {
     }
 }
 
-fn distinct<'a>(items: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
-    let mut distinct = vec![];
-    for item in items {
-        if !distinct.contains(&item) {
-            distinct.push(item);
-        }
-    }
-    distinct
+/// Each item once, in the order of first appearance.
+fn distinct<T: Copy + Ord>(items: impl Iterator<Item = T>) -> Vec<T> {
+    let mut seen = BTreeSet::new();
+    items.filter(|item| seen.insert(*item)).collect()
 }

@@ -2,7 +2,7 @@
 
 use super::super::draw::{COLOURS, INK, TEXT};
 use super::sketch::{arc, on_circle};
-use super::{Diagram, TOP, WIDTH, listed};
+use super::{Diagram, TOP, WIDTH, at_most, listed};
 use crate::state::placement::{Key, Placement};
 use std::fmt::Display;
 
@@ -10,6 +10,8 @@ const RADIUS: f64 = 270.0;
 const CENTRE: (i32, i32) = (430, TOP + 330);
 /// With more points than this, only the arcs are drawn.
 const FEW: usize = 40;
+const MOST_POINTS: usize = 20_000;
+const MOST_KEYS: usize = 1000;
 
 impl Diagram {
     /// Draws the ring of consistent hashing. Each arc has the colour of the node that owns it, and
@@ -21,10 +23,12 @@ impl Diagram {
     /// ```
     ///
     /// # Panics
-    /// If the placement is not a ring.
+    /// If the placement is not a ring or has more than 20,000 points, or there are more than 1,000 keys.
     #[track_caller]
     pub fn ring<K: Key + Display>(title: &str, placement: &Placement, keys: &[K]) -> Self {
         let points = placement.ring_points();
+        at_most(MOST_POINTS, "points", points.len(), "ring");
+        at_most(MOST_KEYS, "keys", keys.len(), "ring");
         let nodes = placement.nodes();
         let colour = |node: usize| {
             let at = nodes.iter().position(|other| *other == node).unwrap_or(0);
