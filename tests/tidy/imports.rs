@@ -9,7 +9,7 @@ type Path = Vec<String>;
 type Graph = BTreeMap<Path, BTreeSet<Path>>;
 
 /// The groups of modules that may import each other. No group may be added or grow.
-const CYCLES: [&str; 13] = [
+const CYCLES: [&str; 12] = [
     // A trait, and the algorithm that its provided method runs. The library's own types repeat that method, so that
     // the algorithm is compiled for them with full optimisation.
     "src/library/models/tools cluster: adapter replica",
@@ -24,7 +24,6 @@ const CYCLES: [&str; 13] = [
     "src/library/models/truth paxos: multi tenure",
     "src/library/models/truth raft: clients properties replica replication settings",
     "src/library/models/work : balance hedge",
-    "src/library/pillars chart: draw series",
     "src/kernel/engine compiler: cache source",
 ];
 

@@ -14,7 +14,7 @@
 //! |---|---|
 //! | [`prelude`] | every name that a cell has in scope |
 //! | [`experiment`] | sweeps, claims, and comparisons of surveys |
-//! | [`chart`], [`table`] | charts, timelines, space-time diagrams, and tables |
+//! | [`chart`], [`table`] | charts, panels, heat maps, timelines, space-time diagrams, and tables |
 //! | [`processes`] | actors and replicas on a real network |
 //! | [`labs`] | the five labs and their judge |
 //! | [`interact`] | sliders and drop-down lists that control a figure, and playing the adversary |

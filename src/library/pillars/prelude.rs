@@ -1,7 +1,9 @@
 //! The names that every cell has in scope.
 
 pub use crate::ask::{input, password};
-pub use crate::chart::{Chart, Diagram, Mark, SpaceTimeDiagram, Stepper, Timeline};
+pub use crate::chart::{
+    Chart, Diagram, HeatMap, Mark, Panels, SpaceTimeDiagram, Stepper, Timeline,
+};
 pub use crate::comm::{Comm, CommMessage, comm_target};
 pub use crate::content::{Html, Json, Markdown, Png, Svg};
 pub use crate::control::bucket;

@@ -35,6 +35,15 @@ pub trait Picture {
     fn words(&self) -> String;
     /// The text below the figure.
     fn caption(&self) -> Option<String>;
+    /// Panics, with advice, if the figure cannot be drawn. It is called before the figure is shown or saved.
+    fn check(&self) {}
+    /// The same figure, arranged for the width [`PHONE`], if it can be.
+    fn for_phones(&self) -> Option<Self>
+    where
+        Self: Sized,
+    {
+        None
+    }
     /// Draws the figure on an area of its size, and returns the tooltips of its values.
     fn draw<DB: Canvas>(&self, area: &DrawingArea<DB, Shift>) -> Result<Vec<Tip>, Failure<DB>>;
 }
@@ -46,17 +55,23 @@ thread_local! {
 
 /// Draws figures without the PNG image for print, which takes most of the time.
 pub fn on_screen<T>(draw: impl FnOnce() -> T) -> T {
+    with_print(false, draw)
+}
+
+/// Draws figures with or without the PNG image for print.
+pub fn with_print<T>(is_wanted: bool, draw: impl FnOnce() -> T) -> T {
     struct Back(bool);
     impl Drop for Back {
         fn drop(&mut self) {
             ON_SCREEN.set(self.0);
         }
     }
-    let _back = Back(ON_SCREEN.replace(true));
+    let _back = Back(ON_SCREEN.replace(!is_wanted));
     draw()
 }
 
 pub fn bundle(picture: &impl Picture) -> Bundle {
+    picture.check();
     let words = printable(&picture.words()).into_owned();
     let (width, height) = picture.size();
     let html = with_collapsed_hint(&html(picture, &words));
@@ -80,6 +95,16 @@ const DARK: &str = "<style>[data-jp-theme-light=false] .pillars-figure img,.vsco
 /// The width from which a figure must shrink to fit on a phone. A tap then shows it at full size, to scroll sideways.
 const WIDE: u32 = 480;
 
+/// The width in pixels of a figure that a phone shows without shrinking it.
+pub const PHONE: i32 = 680;
+
+/// Tooltips belong to the places in the wide figure, so the figure for phones has none.
+const REARRANGES: &str =
+    "<style>@media(max-width:520px){.pillars-figure picture img{pointer-events:none}}</style>";
+
+/// The beginning of an embedded SVG image.
+const EMBEDDED: &str = "data:image/svg+xml;base64,";
+
 const ENLARGES: &str = "<style>@media(max-width:520px) and (hover:none){.pillars-wide::before{content:\"tap to enlarge\";\
                         display:block;font-size:80%;opacity:.7}.pillars-wide:hover img{max-width:none!important}}</style>";
 
@@ -96,14 +121,33 @@ fn html(picture: &impl Picture, words: &str) -> String {
     let (map, name) = tips::map(&tips)
         .map_or_else(Default::default, |(name, map)| (map, format!(" usemap=\"#{name}\"")));
     let width = picture.size().0 / 2;
-    let (enlarges, wide) = if width >= WIDE { (ENLARGES, " pillars-wide") } else { ("", "") };
-    format!(
-        "{DARK}{enlarges}<figure class=\"pillars-figure{wide}\" style=\"margin:.5em 0;overflow-x:auto\"><img alt=\"{}\" \
-         width=\"{width}\"{name} style=\"max-width:100%;height:auto\" \
-         src=\"data:image/svg+xml;base64,{}\">{map}{caption}</figure>",
+    let image = format!(
+        "<img alt=\"{}\" width=\"{width}\"{name} style=\"max-width:100%;height:auto\" src=\"{EMBEDDED}{}\">",
         escape(words),
         STANDARD.encode(svg)
+    );
+    let (style, class, image) = match picture.for_phones() {
+        Some(narrow) => (REARRANGES, "", with_source(&image, &narrow)),
+        None if width >= WIDE => (ENLARGES, " pillars-wide", image),
+        None => ("", "", image),
+    };
+    format!(
+        "{DARK}{style}<figure class=\"pillars-figure{class}\" style=\"margin:.5em 0;overflow-x:auto\">{image}{map}{caption}</figure>"
     )
+}
+
+/// An image in whose place a narrow window shows another picture.
+fn with_source(image: &str, narrow: &impl Picture) -> String {
+    format!(
+        "<picture><source media=\"(max-width:520px)\" width=\"{}\" srcset=\"{EMBEDDED}{}\">{image}</picture>",
+        narrow.size().0 / 2,
+        STANDARD.encode(svg(narrow))
+    )
+}
+
+/// The SVG of the first figure in some HTML, in base64.
+pub fn encoded_svg(html: &str) -> Option<&str> {
+    html.split_once(&format!(" src=\"{EMBEDDED}"))?.1.split('"').next()
 }
 
 /// The figure as SVG; the same bytes every time.

@@ -1,29 +1,46 @@
 //! Charts: lines for theory, dots with error bars for simulation, and plots of measured data. A
 //! chart knows no models; it gets plain series of numbers.
 
+mod bins;
+mod caption;
+mod checks;
 mod diagram;
 mod draw;
 pub(crate) mod figure;
+pub(crate) mod files;
+mod heat;
+mod histogram;
+mod label;
 mod lanes;
+mod legend;
 mod measured;
+mod names;
+mod panels;
+mod pen;
 mod placing;
+mod plot;
 mod scale;
 mod series;
 mod shapes;
+pub(crate) mod sharing;
 mod spacetime;
 mod stepper;
 mod timeline;
 mod times;
 mod tips;
+mod values;
 mod words;
 
 use crate::display::{Bundle, Rich};
 use crate::tools::sim::Estimate;
 use plotters::coord::Shift;
 use plotters::prelude::DrawingArea;
+use std::sync::Arc;
 
 pub use diagram::Diagram;
-pub(crate) use draw::prepare_font;
+pub use heat::{HeatMap, Square};
+pub use panels::Panels;
+pub(crate) use pen::prepare_font;
 pub use plotters;
 pub use spacetime::SpaceTimeDiagram;
 pub use stepper::Stepper;
@@ -47,7 +64,13 @@ pub struct Chart {
     series: Vec<Series>,
     /// The width and height in pixels, which is twice the size on the page.
     size: (u32, u32),
+    bins: Bins,
+    shows_values: bool,
+    has_own_axes: bool,
 }
+
+/// The largest number of series in a chart.
+const MOST_SERIES: usize = 500;
 
 #[derive(Clone, Debug, Default)]
 struct Axis {
@@ -56,7 +79,18 @@ struct Axis {
     from_zero: bool,
     /// The ends of the axis, if they do not follow from the values.
     limits: Option<(f64, f64)>,
+    /// The smallest and the largest value of all charts that share the axis.
+    covers: Option<(f64, f64)>,
     ticks: Ticks,
+}
+
+/// The ranges of a chart's histograms.
+#[derive(Clone, Debug)]
+enum Bins {
+    /// They follow from the values.
+    Chosen,
+    Width(f64),
+    Edges(Vec<f64>),
 }
 
 /// What the ticks of an axis show.
@@ -75,6 +109,19 @@ struct Series {
     name: String,
     kind: Kind,
     points: Vec<Point>,
+    /// The values of a histogram, whose points are its bars.
+    sample: Option<Sample>,
+}
+
+#[derive(Clone, Debug)]
+struct Sample {
+    /// The name as it was given.
+    name: String,
+    sorted: Arc<[f64]>,
+    /// The edges of the ranges.
+    edges: Vec<f64>,
+    /// The number of values in none of the ranges.
+    outside: usize,
 }
 
 /// Ends the name of a series that comes from a formula, if another series shows the same quantity.
@@ -123,6 +170,9 @@ impl Chart {
             y: Axis::default(),
             series: vec![],
             size: draw::SIZE,
+            bins: Bins::Chosen,
+            shows_values: false,
+            has_own_axes: false,
         }
     }
 
@@ -147,12 +197,17 @@ impl Chart {
     /// Makes the horizontal axis logarithmic. All values on it must be positive.
     pub fn log_x(mut self) -> Self {
         self.x.log = true;
+        self.count();
         self
     }
 
     /// Makes the vertical axis logarithmic. All values on it must be positive.
     pub fn log_y(mut self) -> Self {
         self.y.log = true;
+        // A distribution begins at the share 0, which is not one of the reader's values.
+        for series in self.series.iter_mut().filter(|series| series.kind == Kind::Steps) {
+            series.points.retain(|point| point.y > 0.0);
+        }
         self
     }
 
@@ -160,6 +215,13 @@ impl Chart {
     /// not change.
     pub fn from_zero(mut self) -> Self {
         self.y.from_zero = true;
+        self
+    }
+
+    /// Fits the axes to the values of this chart alone. Otherwise, at all positions of `explore` and
+    /// in all `Panels`, axes with the same label cover the same values.
+    pub fn own_axes(mut self) -> Self {
+        self.has_own_axes = true;
         self
     }
 
@@ -192,6 +254,11 @@ impl Chart {
 
     #[track_caller]
     fn with(mut self, kind: Kind, name: &str, points: Vec<Point>) -> Self {
+        assert!(
+            self.series.len() < MOST_SERIES,
+            "Chart: there can be at most {MOST_SERIES} series, but `{name}` is one more; draw some of them, or \
+             show their spread with `band`"
+        );
         let finite = |point: &Point| (point.x + point.y + point.bar).is_finite();
         if let Some(bad) = points.iter().find(|point| !finite(point)) {
             panic!(
@@ -200,17 +267,16 @@ impl Chart {
                 bad.x, bad.y
             );
         }
-        self.series.push(Series { name: name.to_owned(), kind, points });
+        self.series.push(Series { name: name.to_owned(), kind, points, sample: None });
         self
     }
 }
 
 impl Rich for Chart {
     /// # Panics
-    /// If an axis is logarithmic and a value on it is not positive.
+    /// If an axis is logarithmic and a value or a limit on it is not positive.
     fn bundle(&self) -> Bundle {
-        self.check_logs();
-        figure::bundle(self)
+        figure::bundle(&*sharing::reported(self))
     }
 }
 
@@ -224,23 +290,11 @@ impl figure::Picture for Chart {
     }
 
     fn caption(&self) -> Option<String> {
-        let of = |kind| self.series.iter().filter(move |series| series.kind == kind);
-        let is_formula =
-            |series: &Series| ![SIMULATED, MEASURED].iter().any(|end| series.name.ends_with(end));
-        let dots = match of(Kind::Dots).count() {
-            0 => return None,
-            _ if of(Kind::Dots).all(|series| series.name.ends_with(MEASURED)) => "means",
-            _ => "simulation",
-        };
-        let lines = if of(Kind::Line).any(is_formula) { "Lines: formula. " } else { "" };
-        let has_bars = of(Kind::Dots).any(|series| series.points.iter().any(|dot| dot.bar > 0.0));
-        let bars = if has_bars { ", with 95 % confidence intervals" } else { "" };
-        let caption = format!("{lines}Dots: {dots}{bars}.");
-        let beside = match series::moves_dots(self) {
-            true => " Dots that would hide each other are drawn side by side.",
-            false => "",
-        };
-        Some(format!("{caption}{beside}"))
+        caption::of(std::slice::from_ref(self))
+    }
+
+    fn check(&self) {
+        checks::check(self);
     }
 
     fn draw<DB: figure::Canvas>(
@@ -258,22 +312,6 @@ impl Chart {
         let pair = |other: &Series| other.kind != own.kind && other.quantity() == own.quantity();
         self.series[..series].iter().position(pair).unwrap_or(series)
     }
-
-    fn check_logs(&self) {
-        for series in &self.series {
-            for point in &series.points {
-                let axes = [("log_x", &self.x, point.x), ("log_y", &self.y, point.y)];
-                for (method, axis, value) in axes {
-                    assert!(
-                        !axis.log || value > 0.0,
-                        "Chart::{method}: a logarithmic axis shows only values above 0, but \
-                         `{}` has {value}; leave it out or drop {method}()",
-                        series.name
-                    );
-                }
-            }
-        }
-    }
 }
 
 #[track_caller]
@@ -284,6 +322,12 @@ fn same_length(place: &str, name: &str, xs: usize, ys: usize) {
     );
 }
 
+#[cfg(test)]
+mod histogram_tests;
+#[cfg(test)]
+mod layout_tests;
+#[cfg(test)]
+mod panel_tests;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]

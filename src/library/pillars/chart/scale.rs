@@ -13,6 +13,12 @@ pub const ROUNDING: f64 = 1e-13;
 /// within 32 bits.
 const BEYOND: f64 = 1e4;
 
+/// The share of a vertical axis that is left free for the values of bars.
+const FOR_VALUES: f64 = 0.06;
+
+/// The smallest and the largest of some values.
+pub type Span = (f64, f64);
+
 /// A linear or logarithmic scale with ticks at round numbers.
 #[derive(Clone, Debug)]
 pub struct Scale {
@@ -31,30 +37,45 @@ impl Scale {
         if let Ticks::Names(names) = &chart.x.ticks {
             return Self::of_names(names);
         }
-        let bars = of_kind(chart, Kind::Histogram).map(|point| point.x + point.bar);
-        let values = points(chart).map(|point| point.x).chain(bars).collect();
-        match chart.x.ticks {
-            Ticks::Times => Self::over(values, &chart.x, false).with_times(),
-            _ => Self::over(values, &chart.x, false),
-        }
+        let scale = Self::over(span_across(chart), &chart.x, false);
+        if matches!(chart.x.ticks, Ticks::Times) { scale.with_times() } else { scale }
     }
 
     pub fn of_y(chart: &Chart) -> Self {
-        let is_height = |kind| matches!(kind, Kind::Histogram | Kind::Bars);
-        let with_bars = chart.series.iter().filter(|series| !is_height(series.kind));
-        let ends = with_bars.flat_map(|series| &series.points);
-        let ends = ends.flat_map(|point| [point.y - point.bar, point.y + point.bar]);
-        // Bars begin at 0.
-        let heights = chart.series.iter().filter(|series| is_height(series.kind));
-        let heights =
-            heights.flat_map(|series| series.points.iter().map(|point| point.y).chain([0.0]));
-        let ends = ends.chain(heights.filter(|y| !chart.y.log || *y > 0.0));
-        // An error bar that reaches below zero does not fit on a logarithmic axis.
-        let least = points(chart).map(|point| point.y).fold(f64::INFINITY, f64::min);
-        let floor = if chart.y.log { least } else { f64::NEG_INFINITY };
-        let ends = ends.map(|y| if y > 0.0 { y } else { y.max(floor) });
-        let zero = (chart.y.from_zero && !chart.y.log).then_some(0.0);
-        Self::over(ends.chain(zero).collect(), &chart.y, true)
+        let widened = |(low, high): Span| match (chart.shows_values, chart.y.log) {
+            (false, _) => (low, high),
+            (true, true) => (low, (high * (high / low).powf(FOR_VALUES).max(1.1)).min(f64::MAX)),
+            (true, false) => {
+                let room = FOR_VALUES * (high - low);
+                (if low < 0.0 { low - room } else { low }, high + room)
+            }
+        };
+        Self::over(span_up(chart).map(widened), &chart.y, true)
+    }
+
+    /// The same axis with as many of its ticks as have room on `length` pixels. `room` gives the pixels that a label
+    /// needs.
+    pub fn spaced(&self, length: i32, room: &dyn Fn(&str) -> i32) -> Self {
+        let labels = self.labels();
+        let place = |at: usize| self.fraction(self.ticks[at]) * f64::from(length);
+        let fits = |kept: &Vec<usize>| {
+            let needed =
+                |pair: &[usize]| f64::from(room(&labels[pair[0]]) + room(&labels[pair[1]])) / 2.0;
+            kept.windows(2).all(|pair| place(pair[1]) - place(pair[0]) >= needed(pair))
+        };
+        // The roundest tick stays: 0, or else one with the shortest label.
+        let roundness = |at: &usize| (self.ticks[*at] != 0.0, labels[*at].len());
+        let roundest = (0..labels.len()).min_by_key(roundness).unwrap_or(0);
+        let every = |nth: usize| (roundest % nth..labels.len()).step_by(nth).collect();
+        let kept = (1..=labels.len()).map(every).find(fits).unwrap_or_default();
+        let (ticks, texts) =
+            kept.into_iter().map(|at| (self.ticks[at], labels[at].clone())).unzip();
+        Self { ticks, texts, ..*self }
+    }
+
+    /// The last tick and its label.
+    pub fn last_tick(&self) -> Option<(f64, String)> {
+        self.ticks.last().map(|tick| (*tick, self.label(*tick)))
     }
 
     /// The texts at the ticks, in order.
@@ -62,14 +83,8 @@ impl Scale {
         self.ticks.iter().map(|&tick| self.label(tick)).collect()
     }
 
-    fn over(values: Vec<f64>, axis: &Axis, from_zero: bool) -> Self {
-        let low = values.iter().copied().fold(f64::INFINITY, f64::min);
-        let high = values.iter().copied().fold(f64::NEG_INFINITY, f64::max);
-        let (low, high) = match (low <= high, axis.log) {
-            (false, true) => (1.0, 10.0),
-            (false, false) => (0.0, 1.0),
-            (true, _) => (low, high),
-        };
+    fn over(span: Option<Span>, axis: &Axis, from_zero: bool) -> Self {
+        let (low, high) = span.unwrap_or(if axis.log { (1.0, 10.0) } else { (0.0, 1.0) });
         let scale = if axis.log {
             Self::logarithmic(low, high)
         } else {
@@ -80,14 +95,18 @@ impl Scale {
             true => Self::logarithmic(low, high).ticks,
             false => round_ticks(low, high, 8.0),
         };
-        let ticks = within.into_iter().filter(|tick| (low..=high).contains(tick)).collect();
+        let is_within = |tick: &f64| (low..=high).contains(tick);
+        let mut ticks: Vec<f64> = within.into_iter().filter(is_within).collect();
+        if ticks.len() < 2 {
+            ticks = round_ticks(low, high, 8.0);
+        }
         Self { low, high, ticks, is_limited: true, ..scale }
     }
 
+    /// An axis for names. It has no ticks, because the names may need several lines, and are written apart from it.
     fn of_names(names: &[String]) -> Self {
-        let ticks = (0..names.len()).map(|at| at as f64).collect();
         let (low, high) = (-0.6, names.len() as f64 - 0.4);
-        Self { low, high, log: false, ticks, texts: names.to_vec(), is_limited: false }
+        Self { low, high, log: false, ticks: vec![], texts: vec![], is_limited: false }
     }
 
     /// The same axis with ticks at whole minutes, hours, days or months.
@@ -173,7 +192,7 @@ impl Scale {
     }
 
     /// The position of a value on the axis, from 0 to 1.
-    fn fraction(&self, value: f64) -> f64 {
+    pub fn fraction(&self, value: f64) -> f64 {
         let fraction = if self.log {
             (value / self.low).ln() / (self.high / self.low).ln()
         } else {
@@ -212,13 +231,29 @@ impl ValueFormatter<f64> for Scale {
     }
 }
 
-fn of_kind(chart: &Chart, kind: Kind) -> impl Iterator<Item = &Point> {
-    let series = chart.series.iter().filter(move |series| series.kind == kind);
-    series.flat_map(|series| &series.points)
+/// The values that the horizontal axis must cover.
+pub fn span_across(chart: &Chart) -> Option<Span> {
+    let points = chart.series.iter().flat_map(|series| &series.points).map(|point| point.x);
+    let samples = chart.series.iter().filter_map(|series| series.sample.as_ref());
+    span(points.chain(samples.filter_map(|sample| sample.edges.last().copied())), &chart.x)
 }
 
-fn points(chart: &Chart) -> impl Iterator<Item = Point> {
-    chart.series.iter().flat_map(|series| series.points.iter().copied())
+/// The values that the vertical axis must cover.
+pub fn span_up(chart: &Chart) -> Option<Span> {
+    let ends = chart.series.iter().flat_map(|series| {
+        series.points.iter().flat_map(|&Point { y, bar, .. }| match series.kind {
+            Kind::Histogram | Kind::Bars => [0.0, y, y],
+            _ => [y - bar, y, y + bar],
+        })
+    });
+    // A logarithmic axis shows neither the foot of a bar nor the end of an error bar that reaches below zero.
+    let ends = ends.chain(chart.y.from_zero.then_some(0.0)).filter(|y| !chart.y.log || *y > 0.0);
+    span(ends, &chart.y)
+}
+
+fn span(values: impl Iterator<Item = f64>, axis: &Axis) -> Option<Span> {
+    let spans = values.map(|value| (value, value)).chain(axis.covers);
+    spans.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))
 }
 
 /// Round numbers from `low` to `high`, in about `most` equal steps or fewer.

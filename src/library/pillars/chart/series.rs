@@ -1,12 +1,13 @@
 //! Draws the series of a chart: lines, dots with error bars, bars and bands, with tooltips for
 //! their values.
 
-use super::draw::{COLOURS, SIZE};
 use super::figure::{Canvas, Failure};
+use super::pen::COLOURS;
 use super::placing::{Area, Dot, side_by_side};
 use super::scale::Scale;
 use super::tips::{Tip, Tips};
-use super::{Chart, Kind, Point, shapes};
+use super::values::{self, Bar};
+use super::{Chart, Kind, Point, Series, shapes};
 use plotters::coord::Shift;
 use plotters::element::DashedPathElement;
 use plotters::prelude::*;
@@ -25,7 +26,11 @@ pub fn draw<DB: Canvas>(
     plot: &DrawingArea<DB, Cartesian2d<Scale, Scale>>,
 ) -> Result<Vec<Tip>, Failure<DB>> {
     let place = |point: &Point, dy: f64| plot.map_coordinate(&(point.x, point.y + dy));
-    let of_kind = |kind| chart.series.iter().enumerate().filter(move |(_, s)| s.kind == kind);
+    let of_kind = |kind| {
+        let is_drawn = move |(_, it): &(usize, &Series)| it.kind == kind && !it.points.is_empty();
+        chart.series.iter().enumerate().filter(is_drawn)
+    };
+    let (looks, mut bars) = (Look::all(chart), vec![]);
     let (across, up) = plot.get_pixel_range();
     let inside = Area { left: across.start, top: up.start, right: across.end, bottom: up.end };
     let mut tips = Tips::new(&chart.x.ticks, inside);
@@ -33,15 +38,16 @@ pub fn draw<DB: Canvas>(
         let side =
             |sign: f64| series.points.iter().map(move |point| place(point, sign * point.bar));
         let sides = [1.0, -1.0].map(|sign| side(sign).collect());
-        shapes::band(area, &inside, sides, Look::of(chart, i).colour)?;
+        shapes::band(area, &inside, sides, looks[i].colour)?;
     }
     for (i, series) in of_kind(Kind::Histogram) {
         for bar in series.points.iter().filter(|bar| bar.y > 0.0) {
             let corner = |x, y| plot.map_coordinate(&(x, y));
             // A logarithmic axis has no 0, so the bar starts at the lower end of the axis.
             let corners = (corner(bar.x, 0.0), corner(bar.x + bar.bar, bar.y));
-            shapes::block(area, &inside, corners, Look::of(chart, i).colour)?;
+            shapes::block(area, &inside, corners, looks[i].colour)?;
             tips.add(series, bar, corners);
+            bars.push(Bar { corners, value: bar.y });
         }
     }
     let count = of_kind(Kind::Bars).count();
@@ -49,9 +55,16 @@ pub fn draw<DB: Canvas>(
         for bar in &series.points {
             let (left, right) = shapes::bar(bar, nth, count);
             let corners = [(left, 0.0), (right, bar.y)].map(|corner| plot.map_coordinate(&corner));
-            shapes::block(area, &inside, corners.into(), Look::of(chart, i).colour)?;
+            // Even the lowest bar is visible, so none is drawn for 0.
+            if bar.y != 0.0 {
+                shapes::block(area, &inside, corners.into(), looks[i].colour)?;
+            }
             tips.add(series, bar, corners.into());
+            bars.push(Bar { corners: corners.into(), value: bar.y });
         }
+    }
+    if chart.shows_values {
+        values::write(area, &inside, &bars)?;
     }
     // Draw lines before dots, so that dots are on top regardless of the order of the series.
     for (i, series) in of_kind(Kind::Line).chain(of_kind(Kind::Steps)) {
@@ -62,15 +75,15 @@ pub fn draw<DB: Canvas>(
         let points = shapes::thinned(points.collect(), chart.size.0);
         if chart.x.limits.is_some() || chart.y.limits.is_some() {
             for part in shapes::clipped(&points, &inside) {
-                line(area, part, Look::of(chart, i))?;
+                line(area, part, looks[i])?;
             }
             continue;
         }
-        line(area, in_one_piece_if_level(points), Look::of(chart, i))?;
+        line(area, in_one_piece_if_level(points), looks[i])?;
     }
     for (i, series) in of_kind(Kind::Scatter) {
         let places = series.points.iter().map(|point| place(point, 0.0));
-        shapes::dots(area, &inside, places, Look::of(chart, i).colour)?;
+        shapes::dots(area, &inside, places, looks[i].colour)?;
         for point in &series.points {
             tips.add_dot(series, point, place(point, 0.0));
         }
@@ -87,19 +100,19 @@ pub fn draw<DB: Canvas>(
             tips.add_dot(series, point, at);
             // Clip the error bar to the plot. The interval of a share may exceed 100 %, for example.
             let [top, bottom] = [top, bottom].map(|end| end.clamp(inside.top, inside.bottom));
-            error_bar(area, at.0, top, bottom, Look::of(chart, i))?;
-            mark(area, at, Look::of(chart, i))?;
+            error_bar(area, at.0, top, bottom, looks[i])?;
+            mark(area, at, looks[i])?;
         }
     }
     Ok(tips.done())
 }
 
-/// Whether dots are moved to the side because others would hide them, on a plot of the usual size.
+/// Whether dots are moved to the side because others would hide them, on a plot with the usual margins.
 pub fn moves_dots(chart: &Chart) -> bool {
     let (x, y) = (Scale::of_x(chart), Scale::of_y(chart));
-    let down = |value: f64| y.map(&value, (SIZE.1 as i32 - 250, 0));
+    let down = |value: f64| y.map(&value, (chart.size.1 as i32 - 250, 0));
     let dot = |point: &Point| Dot {
-        at: (x.map(&point.x, (0, SIZE.0 as i32 - 200)), down(point.y)),
+        at: (x.map(&point.x, (0, chart.size.0 as i32 - 200)), down(point.y)),
         top: down(point.y + point.bar),
         bottom: down(point.y - point.bar),
     };
@@ -117,26 +130,27 @@ pub struct Look {
 }
 
 impl Look {
-    pub fn of(chart: &Chart, series: usize) -> Self {
-        let kind = chart.series[series].kind;
-        let same = |other: &usize| chart.series[*other].kind == kind;
-        let colour = |series: usize| chart.colour(series) % COLOURS.len();
-        let mut taken = Vec::new();
-        for (count, each) in (0..=series).filter(same).enumerate() {
+    /// The look of each series.
+    pub fn all(chart: &Chart) -> Vec<Self> {
+        let mut looks: Vec<Self> = vec![];
+        for (at, series) in chart.series.iter().enumerate() {
+            let colour = COLOURS[chart.colour(at) % COLOURS.len()];
+            let same = || looks.iter().zip(&chart.series).filter(|(_, it)| it.kind == series.kind);
             // Colours repeat if there are many series. A repeated colour gets a different dash pattern or mark.
-            let free = |nth: &usize| !taken.contains(&(colour(each), nth % 4));
+            let free =
+                |nth: &usize| !same().any(|(it, _)| it.colour == colour && it.nth % 4 == nth % 4);
+            let count = same().count();
             let nth = (count..count + 4).find(free).unwrap_or(count);
-            taken.push((colour(each), nth % 4));
+            looks.push(Self { colour, nth });
         }
-        let nth = taken.last().map_or(0, |(_, nth)| *nth);
-        Self { colour: COLOURS[colour(series)], nth }
+        looks
     }
 }
 
 /// The colour and the pattern that distinguish a series from others of its kind, as text.
 #[cfg(test)]
 pub fn look(chart: &Chart, series: usize) -> String {
-    let Look { colour, nth } = Look::of(chart, series);
+    let Look { colour, nth } = Look::all(chart)[series];
     format!("{colour:?} {}", nth % 4)
 }
 

@@ -2,6 +2,14 @@
 
 use super::*;
 
+/// The sentence with which making or showing a figure panics.
+pub fn refusal<T: Rich>(make: impl FnOnce() -> T) -> String {
+    let shown = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| make().bundle()));
+    let payload = shown.map(drop).unwrap_err();
+    let fixed = payload.downcast_ref::<&str>().map(|text| (*text).to_owned());
+    fixed.unwrap_or_else(|| payload.downcast_ref::<String>().unwrap().clone())
+}
+
 fn estimates(means: &[f64]) -> Vec<Estimate> {
     means.iter().map(|&mean| Estimate { mean, half_width: 0.3, n: 10 }).collect()
 }

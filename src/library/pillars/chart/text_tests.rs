@@ -30,6 +30,11 @@ fn figures(dressed: impl Fn(&str) -> String) -> Vec<String> {
     vec![
         both(&chart().bars(a, &[a, b], &[1.0, 2.0]).bars(b, &[a, b], &[2.0, 1.0])),
         both(&chart().line(b, &[1.0, 2.0], &[1.0, 2.0])),
+        both(
+            &Panels::new(c, [chart().line(b, &[1.0], &[1.0]), chart().histogram(a, &[1.0])])
+                .sheet(),
+        ),
+        both(&heat::Grid::new(&HeatMap::new(c, [a, c], [b], |_, _| (1.0, a)).x(a).y(b).unit(b))),
         both(&timeline.band(1.0..5.0, b).caption(c)),
         both(&SpaceTimeDiagram::new(c, a, &run)),
         both(&Diagram::cycle(c, &[a, b, c])),

@@ -8,8 +8,7 @@ use super::draw::{
 use super::figure::{self, Canvas, Failure, Picture};
 use super::tips::Tip;
 use crate::display::{Bundle, Rich};
-use crate::text::printable;
-use pillars_models::tools::number::apart;
+use pillars_models::tools::number::{apart, grouped};
 use plotters::coord::Shift;
 use plotters::element::DashedPathElement;
 use plotters::prelude::*;
@@ -89,6 +88,37 @@ const BAR: i32 = 40;
 const POLE: i32 = 26;
 /// The distance between a label and its pole.
 const GAP: i32 = 8;
+/// The largest numbers of lanes, and of spans and bands.
+const MOST_LANES: usize = 200;
+const MOST_SPANS: usize = 20_000;
+/// The largest number of spans that the description lists.
+const TOLD: usize = 60;
+
+impl Lane {
+    /// Lists the first `most` spans, in the order of time.
+    fn words(&self, most: usize, time: &dyn Fn(f64) -> String) -> String {
+        let mut spans: Vec<&Span> = self.spans.iter().collect();
+        spans.sort_by(|a, b| a.during.start.total_cmp(&b.during.start));
+        let told = |Span { during, label, mark }: &Span| {
+            let label = match (label.is_empty(), mark) {
+                (false, _) => label.as_str(),
+                (true, Mark::Faint) => "a grey span",
+                (true, _) => "a span",
+            };
+            match mark {
+                Mark::Pending => format!("{label} from {}, with no known end", time(during.start)),
+                _ => format!("{label} from {} to {}", time(during.start), time(during.end)),
+            }
+        };
+        let mut told: Vec<String> = spans.into_iter().take(most).map(told).collect();
+        match self.spans.len() {
+            0 => told.push("nothing".to_owned()),
+            count if count > most => told.push(format!("and {} more", grouped(count - most))),
+            _ => {}
+        }
+        format!(" {}: {}.", self.name, told.join("; "))
+    }
+}
 
 impl Timeline {
     /// Creates a timeline without lanes. `unit` is the unit of all times, such as `"ms"`, which the
@@ -211,6 +241,8 @@ impl Timeline {
 }
 
 impl Rich for Timeline {
+    /// # Panics
+    /// If there are more than 200 lanes or 20,000 spans.
     fn bundle(&self) -> Bundle {
         figure::bundle(self)
     }
@@ -247,7 +279,25 @@ impl Picture for Timeline {
                 );
             }
         }
+        let spans: usize = self.lanes.iter().map(|lane| lane.spans.len()).sum();
+        let most = if spans <= TOLD { TOLD } else { (TOLD / self.lanes.len()).max(1) };
+        words.extend(self.lanes.iter().map(|lane| lane.words(most, &time)));
         words.replace('\n', " ")
+    }
+
+    fn check(&self) {
+        let spans =
+            self.bands.len() + self.lanes.iter().map(|lane| lane.spans.len()).sum::<usize>();
+        for (what, count, most) in
+            [("lanes", self.lanes.len(), MOST_LANES), ("spans", spans, MOST_SPANS)]
+        {
+            assert!(
+                count <= most,
+                "Timeline: at most {} {what} can be shown, but there are {}; show a part of them",
+                grouped(most),
+                grouped(count)
+            );
+        }
     }
 
     fn caption(&self) -> Option<String> {
@@ -351,7 +401,7 @@ fn label_span<DB: DrawingBackend>(
         return Ok(());
     }
     let text = style(TEXT);
-    let wide = area.estimate_text_size(&printable(&span.label), &text)?.0 as i32;
+    let wide = area.text_width(&span.label, TEXT)? as i32;
     if wide <= to - from - 8 {
         let at = text.pos(Pos::new(HPos::Center, VPos::Center));
         return area.write(&span.label, &at, ((from + to) / 2, middle));

@@ -1,4 +1,4 @@
-//! Ticks of a time axis, at whole minutes, hours, days, months or years.
+//! Ticks of a time axis, at round fractions of a second, or at whole minutes, hours, days, months or years.
 
 use pillars_data::written_time;
 
@@ -36,9 +36,18 @@ const MOST: f64 = 7.0;
 const MONTHS: [&str; 12] =
     ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
+/// A time in seconds since 1970, with its date.
+pub fn moment(seconds: f64) -> String {
+    written_time((seconds * 1e6).round() as i64, true)
+}
+
 /// Ticks between two times, in seconds since 1970, with their texts.
 pub fn ticks(low: f64, high: f64) -> (Vec<f64>, Vec<String>) {
     let least = (high - low) / MOST;
+    let mut fractions = (0..6).flat_map(|power| [1, 2, 5].map(|factor| factor * 10_i64.pow(power)));
+    if let Some(step) = fractions.find(|micros| *micros as f64 >= least * 1e6) {
+        return within_seconds(low, high, step);
+    }
     let ticks: Vec<f64> = match STEPS.iter().find(|step| **step >= least) {
         Some(step) => {
             let first = (low / step).ceil() as i64;
@@ -50,6 +59,19 @@ pub fn ticks(low: f64, high: f64) -> (Vec<f64>, Vec<String>) {
     let with_time = ticks.iter().any(|tick| tick % DAY != 0.0);
     let texts = ticks.iter().map(|tick| text(*tick, with_time, with_seconds)).collect();
     (ticks, texts)
+}
+
+/// Ticks that are `step` microseconds apart, with the same number of decimal places each.
+fn within_seconds(low: f64, high: f64, step: i64) -> (Vec<f64>, Vec<String>) {
+    let steps = |time: f64| time * 1e6 / step as f64;
+    let tick = |nth: i64| {
+        let micros = nth * step;
+        let (whole, fraction) = (micros.div_euclid(1_000_000), micros.rem_euclid(1_000_000));
+        let second = moment(whole as f64);
+        let places = &format!("{fraction:06}")[..6 - step.ilog10() as usize];
+        (micros as f64 / 1e6, format!("{}.{places}", second.split(' ').nth(1).unwrap_or_default()))
+    };
+    (steps(low).ceil() as i64..=steps(high).floor() as i64).map(tick).unzip()
 }
 
 /// The first days of months or years, at least `least` seconds apart.
@@ -97,6 +119,19 @@ mod tests {
     fn ticks_are_at_whole_units() {
         let from = 1_772_359_200.0; // 2026-03-01 10:00
         for (length, expected) in [
+            (
+                0.0026,
+                vec![
+                    "10:00:00.0000",
+                    "10:00:00.0005",
+                    "10:00:00.0010",
+                    "10:00:00.0015",
+                    "10:00:00.0020",
+                    "10:00:00.0025",
+                ],
+            ),
+            (0.45, vec!["10:00:00.0", "10:00:00.1", "10:00:00.2", "10:00:00.3", "10:00:00.4"]),
+            (1.6, vec!["10:00:00.0", "10:00:00.5", "10:00:01.0", "10:00:01.5"]),
             (20.0, vec!["10:00:00", "10:00:05", "10:00:10", "10:00:15", "10:00:20"]),
             (HOUR, vec!["10:00", "10:10", "10:20", "10:30", "10:40", "10:50", "11:00"]),
             (DAY, vec!["12:00", "18:00", "2 Mar", "06:00"]),

@@ -1,7 +1,8 @@
 //! Tooltips with the values of a figure, in an image map, which needs no script.
 
 use super::placing::Area;
-use super::words::moment;
+use super::times::moment;
+use super::words::edge;
 use super::{Kind, Point, Series, Ticks};
 use crate::text::escape;
 use pillars_models::tools::number::{grouped, short};
@@ -64,11 +65,13 @@ fn text(series: &Series, point: &Point, ticks: &Ticks) -> String {
         Ticks::Names(names) => names.get(point.x as usize).cloned().unwrap_or_default(),
         Ticks::Numbers => number(point.x),
     };
+    if let Some(sample) = &series.sample {
+        let end = sample.edges.iter().find(|end| **end > point.x).unwrap_or(&point.x);
+        let (count, from, to) =
+            (grouped(point.y as usize), edge(point.x, ticks), edge(*end, ticks));
+        return format!("{name}: {count} from {from} to {to}");
+    }
     match series.kind {
-        Kind::Histogram => {
-            let (count, end) = (grouped(point.y as usize), number(point.x + point.bar));
-            format!("{name}: {count} from {x} to {end}")
-        }
         Kind::Dots if point.bar > 0.0 => {
             format!("{name}: {y} ± {} at {x}", short(point.bar, 2))
         }

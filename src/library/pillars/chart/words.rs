@@ -1,8 +1,8 @@
 //! Describes a chart in words, for screen readers and where only text can be shown.
 
 use super::scale::ROUNDING;
-use super::{Chart, Kind, Series, Ticks};
-use pillars_data::written_time;
+use super::times::moment;
+use super::{Chart, Kind, Sample, Series, Ticks, bins};
 use pillars_models::tools::number::{apart, grouped, is_below_one, short};
 
 /// The largest number of bars that are listed with their values.
@@ -10,7 +10,12 @@ const MANY: usize = 12;
 
 /// Describes the chart in one line: the title, the axes, and the end points and trend of each series.
 pub fn describe(chart: &Chart) -> String {
-    let mut words = format!("Chart: {}.", chart.title.replace('\n', " "));
+    format!("Chart: {}.{}", chart.title, content(chart)).replace('\n', " ")
+}
+
+/// The sentences that follow the title, each after a space.
+pub fn content(chart: &Chart) -> String {
+    let mut words = String::new();
     let axis = |label: &str, log: bool| match (label.is_empty(), log) {
         (true, _) => None,
         (false, true) => Some(format!("{label} (logarithmic)")),
@@ -26,12 +31,44 @@ pub fn describe(chart: &Chart) -> String {
     for series in &chart.series {
         words += &format!(" {}.", sentence(series, &chart.x.ticks));
     }
-    words.replace('\n', " ")
+    words
 }
 
-/// A time on a time axis, to the second.
-pub fn moment(seconds: f64) -> String {
-    written_time((seconds.round() * 1e6) as i64, true)
+/// An edge of a histogram's range. It is not rounded, because a count is only true for the exact edges.
+pub fn edge(edge: f64, ticks: &Ticks) -> String {
+    if matches!(ticks, Ticks::Times) { moment(edge) } else { bins::written(edge) }
+}
+
+/// Describes a histogram: how many values its bars hold and where, and its tallest bar.
+fn histogram(series: &Series, sample: &Sample, ticks: &Ticks) -> String {
+    let counts: Vec<usize> = series.points.iter().map(|bar| bar.y as usize).collect();
+    let edge = |at: usize| edge(sample.edges[at], ticks);
+    let values =
+        |count: usize| format!("{} value{}", grouped(count), if count == 1 { "" } else { "s" });
+    let (name, outside) = (&series.name, values(sample.outside));
+    let is_filled = |count: &usize| *count > 0;
+    let (Some(first), Some(last)) =
+        (counts.iter().position(is_filled), counts.iter().rposition(is_filled))
+    else {
+        return match sample.outside {
+            0 => format!("“{name}” without values"),
+            _ => format!("Histogram “{name}” without bars, and with {outside} outside its ranges"),
+        };
+    };
+    let held = values(counts.iter().sum());
+    let mut words =
+        format!("Histogram “{name}” of {held} from {} to {}", edge(first), edge(last + 1));
+    if sample.outside > 0 {
+        words += &format!(", and {outside} outside its ranges");
+    }
+    let most = counts.iter().copied().max().unwrap_or(0);
+    let tallest: Vec<usize> = (0..counts.len()).filter(|at| counts[*at] == most).collect();
+    let (most, range) =
+        (grouped(most), format!("from {} to {}", edge(tallest[0]), edge(tallest[0] + 1)));
+    match tallest.len() {
+        1 => format!("{words}; the tallest bar has {most}, {range}"),
+        count => format!("{words}; each of the {count} tallest bars has {most}, the first {range}"),
+    }
 }
 
 /// Describes measured values: how many there are, and their range.
@@ -53,27 +90,20 @@ fn measured(series: &Series, names: &Ticks) -> String {
     if points.is_empty() {
         return format!("“{name}” without values");
     }
-    if series.kind == Kind::Scatter {
-        let ((mut left, mut right), (low, high)) = (ends(&|point| point.x), ends(&|point| point.y));
-        if matches!(names, Ticks::Times) {
-            let times = points.iter().map(|point| point.x);
-            left = moment(times.clone().fold(f64::INFINITY, f64::min));
-            right = moment(times.fold(f64::NEG_INFINITY, f64::max));
-        }
-        let count = grouped(points.len());
-        return format!("{count} dots “{name}” from {left} to {right}, between {low} and {high}");
+    let ((mut left, mut right), (low, high)) = (ends(&|point| point.x), ends(&|point| point.y));
+    if matches!(names, Ticks::Times) {
+        let times = points.iter().map(|point| point.x);
+        left = moment(times.clone().fold(f64::INFINITY, f64::min));
+        right = moment(times.fold(f64::NEG_INFINITY, f64::max));
     }
-    let sum: f64 = points.iter().map(|bar| bar.y).sum();
-    let (left, _) = ends(&|bar| bar.x);
-    let (_, right) = ends(&|bar| bar.x + bar.bar);
-    let most = points.iter().max_by(|a, b| a.y.total_cmp(&b.y));
-    let most = most.map_or_else(String::new, |bar| {
-        format!(", most of them between {} and {}", number(bar.x), number(bar.x + bar.bar))
-    });
-    format!("Histogram “{name}” of {} values from {left} to {right}{most}", grouped(sum as usize))
+    let count = grouped(points.len());
+    format!("{count} dots “{name}” from {left} to {right}, between {low} and {high}")
 }
 
 fn sentence(series: &Series, names: &Ticks) -> String {
+    if let Some(sample) = &series.sample {
+        return histogram(series, sample, names);
+    }
     let what = match series.kind {
         Kind::Line => "Line",
         Kind::Steps => "Distribution",

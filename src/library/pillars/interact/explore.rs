@@ -3,6 +3,7 @@
 use super::controls::{Controls, Part};
 use super::panel::titled;
 use crate::chart::figure::on_screen;
+use crate::chart::{Chart, sharing};
 use crate::display::{self, Bundle, Shows, player};
 use crate::progress::labelled;
 
@@ -15,12 +16,15 @@ const MOST: usize = 1000;
 /// `draw` gets the value of the control, or a tuple of values for several controls, and returns
 /// what is shown. Choose `interact` instead if there are many positions, or if a figure takes long.
 ///
+/// The charts that `draw` returns keep their axes: axes with the same label cover the values of all
+/// positions. [`Chart::own_axes`] fits them to each position instead.
+///
 /// ```
 /// # use pillars::prelude::*;
 /// let loads = [0.5, 0.7, 0.9];
 /// explore(slider("service time (ms)", 1..=5, 1), |service| {
 ///     let waits = loads.map(|load| f64::from(service) * load / (1.0 - load));
-///     Chart::new("Waiting").x("load").y("wait (ms)").line("wait", &loads, &waits).y_limits(0.0, 50.0)
+///     Chart::new("Waiting").x("load").y("wait (ms)").line("wait", &loads, &waits)
 /// });
 /// ```
 ///
@@ -29,7 +33,43 @@ const MOST: usize = 1000;
 #[track_caller]
 pub fn explore<C: Controls, R: Shows<By>, By>(controls: C, mut draw: impl FnMut(C::Values) -> R) {
     let parts = controls.parts();
-    show(&parts, count(&parts), &mut |at| draw(controls.values(at)).forms());
+    show(&parts, count(&parts), &mut |at| {
+        let value = draw(controls.values(at));
+        Box::new(move || value.forms())
+    });
+}
+
+/// A value that `draw` has returned, as the function that makes its output.
+type Value<'a> = Box<dyn Fn() -> Bundle + 'a>;
+
+/// The figure for one position.
+enum Figure<'a> {
+    Done(Bundle),
+    /// A figure with charts. It is drawn again when the values of all positions are known.
+    Waiting(Value<'a>, Vec<Chart>),
+}
+
+impl<'a> Figure<'a> {
+    fn of(value: Value<'a>) -> Self {
+        match sharing::watched(vec![], &value) {
+            (drawn, charts) if charts.is_empty() => Self::Done(drawn),
+            (_, charts) => Self::Waiting(value, charts),
+        }
+    }
+
+    fn charts(&mut self) -> &mut [Chart] {
+        match self {
+            Self::Done(_) => &mut [],
+            Self::Waiting(_, charts) => charts,
+        }
+    }
+
+    fn drawn(self) -> Bundle {
+        match self {
+            Self::Done(drawn) => drawn,
+            Self::Waiting(value, charts) => sharing::watched(charts, value).0,
+        }
+    }
 }
 
 #[track_caller]
@@ -43,21 +83,35 @@ fn count(parts: &[Part]) -> usize {
     count as usize
 }
 
-fn show(parts: &[Part], count: usize, draw: &mut dyn FnMut(&[usize]) -> Bundle) {
-    let first: Vec<usize> = parts.iter().map(|part| part.at).collect();
-    let still = titled(parts, &first, draw(&first));
-    let runs = on_screen(|| {
-        let run = |number| {
-            let drawn = draw(&positions(parts, number));
-            match drawn.steps() {
-                [] => vec![player::page(&drawn)],
-                steps => steps.to_vec(),
-            }
-        };
-        labelled("slider positions computed", 0..count).map(run).collect::<Vec<_>>()
-    });
+fn show<'a>(parts: &[Part], count: usize, draw: &mut dyn FnMut(&[usize]) -> Value<'a>) {
+    let (still, runs) = figures(parts, count, draw);
     let controls: Vec<_> = parts.iter().map(Part::for_player).collect();
     display::display(player::played(&controls, &runs, still.with_steps(vec![])));
+}
+
+/// The figure for the initial positions, and the HTML of the steps for each combination of positions.
+fn figures<'a>(
+    parts: &[Part],
+    count: usize,
+    draw: &mut dyn FnMut(&[usize]) -> Value<'a>,
+) -> (Bundle, Vec<Vec<String>>) {
+    let first: Vec<usize> = parts.iter().map(|part| part.at).collect();
+    let mut still = Figure::of(draw(&first));
+    let mut figures: Vec<Figure> = on_screen(|| {
+        let figure = |number| Figure::of(draw(&positions(parts, number)));
+        labelled("slider positions computed", 0..count).map(figure).collect()
+    });
+    let all = figures.iter_mut().chain([&mut still]);
+    sharing::share(&mut all.flat_map(Figure::charts).collect::<Vec<_>>());
+    let run = |figure: Figure| {
+        let drawn = figure.drawn();
+        match drawn.steps() {
+            [] => vec![player::page(&drawn)],
+            steps => steps.to_vec(),
+        }
+    };
+    let runs = on_screen(|| labelled("slider positions drawn", figures).map(run).collect());
+    (titled(parts, &first, still.drawn()), runs)
 }
 
 /// The position of each control in combination `number`; the last control changes fastest.
@@ -74,12 +128,65 @@ fn positions(parts: &[Part], mut number: usize) -> Vec<usize> {
 mod tests {
     use super::super::{choice, slider};
     use super::*;
+    use crate::chart::figure::encoded_svg;
+    use crate::display::Rich;
+    use base64::{Engine, engine::general_purpose::STANDARD};
 
     #[test]
     #[should_panic(expected = "the controls have 18446744073709551616 positions")]
     fn more_positions_than_a_word_counts_are_refused_too() {
         let many = || choice("a", 0..65536);
         explore((many(), many(), many(), many()), |(first, ..)| first);
+    }
+
+    /// The SVG of the still figure and of each position of a slider from 1 to 3, and how often `draw` was called.
+    fn explored<R: Rich>(draw: impl Fn(f64) -> R) -> (Vec<String>, usize) {
+        let (parts, mut calls) = (slider("a", 1..=3, 1).parts(), 0);
+        let (still, runs) = figures(&parts, 3, &mut |at| {
+            calls += 1;
+            let value = draw(at[0] as f64 + 1.0);
+            Box::new(move || value.bundle())
+        });
+        assert!(still.has("image/png"));
+        let svg = |html: String| STANDARD.decode(encoded_svg(&html).unwrap()).unwrap();
+        let pages = [player::page(&still)].into_iter().chain(runs.concat());
+        (pages.map(|html| String::from_utf8(svg(html)).unwrap()).collect(), calls)
+    }
+
+    fn rising(to: f64) -> Chart {
+        Chart::new("").x("load").y("wait").line("a", &[0.0, to], &[0.0, 100.0 * to]).size(400, 300)
+    }
+
+    /// Which of the pictures have a tick with this text.
+    fn with_tick(pictures: &[String], text: &str) -> Vec<bool> {
+        pictures.iter().map(|svg| svg.contains(&format!("\n{text}\n"))).collect()
+    }
+
+    #[test]
+    fn charts_keep_their_axes_at_all_positions() {
+        struct Report(Chart);
+        impl Rich for Report {
+            fn bundle(&self) -> Bundle {
+                self.0.bundle()
+            }
+        }
+        let (plain, calls) = explored(rising);
+        assert_eq!((calls, &plain[0]), (4, &plain[1]));
+        let paired = explored(|to| (rising(to), rising(to / 2.0))).0;
+        for pictures in [plain, explored(|to| Report(rising(to))).0, paired] {
+            assert_eq!([with_tick(&pictures, "300"), with_tick(&pictures, "3")], [[true; 4]; 2]);
+        }
+    }
+
+    #[test]
+    fn own_axes_other_labels_and_limits_are_not_shared() {
+        for (pictures, _) in [
+            explored(|to| rising(to).own_axes()),
+            explored(|to| rising(to).y(&format!("quantity {to}"))),
+            explored(|to| rising(to).y_limits(0.0, 100.0 * to)),
+        ] {
+            assert_eq!(with_tick(&pictures, "300"), [false, false, false, true]);
+        }
     }
 
     #[test]

@@ -1,0 +1,38 @@
+//! The text below a chart, or below several that stand together.
+
+use super::{Chart, Kind, MEASURED, SIMULATED, Series, series};
+use pillars_models::tools::number::grouped;
+
+/// Says what dots and lines stand for, and what the histograms leave out.
+pub fn of(charts: &[Chart]) -> Option<String> {
+    let all = || charts.iter().flat_map(|chart| &chart.series);
+    let sentences: Vec<String> =
+        dots(charts).into_iter().chain(all().filter_map(outside)).collect();
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
+fn dots(charts: &[Chart]) -> Option<String> {
+    let all = || charts.iter().flat_map(|chart| &chart.series);
+    let of = |kind| all().filter(move |series| series.kind == kind);
+    let is_formula =
+        |series: &Series| ![SIMULATED, MEASURED].iter().any(|end| series.name.ends_with(end));
+    let dots = match of(Kind::Dots).count() {
+        0 => return None,
+        _ if of(Kind::Dots).all(|series| series.name.ends_with(MEASURED)) => "means",
+        _ => "simulation",
+    };
+    let lines = if of(Kind::Line).any(is_formula) { "Lines: formula. " } else { "" };
+    let has_bars = of(Kind::Dots).any(|series| series.points.iter().any(|dot| dot.bar > 0.0));
+    let bars = if has_bars { ", with 95 % confidence intervals" } else { "" };
+    let beside = match charts.iter().any(series::moves_dots) {
+        true => " Dots that would hide each other are drawn side by side.",
+        false => "",
+    };
+    Some(format!("{lines}Dots: {dots}{bars}.{beside}"))
+}
+
+fn outside(series: &Series) -> Option<String> {
+    let sample = series.sample.as_ref().filter(|sample| sample.outside > 0)?;
+    let values = if sample.outside == 1 { "value lies" } else { "values lie" };
+    Some(format!("{} {values} outside the ranges of “{}”.", grouped(sample.outside), sample.name))
+}
