@@ -18,6 +18,8 @@ def settings() -> Config:
     config.HTMLExporter.template_name = "pillars-page"
     config.SlidesExporter.template_name = "pillars-slides"
     config.LatexExporter.template_name = "pillars-print"
+    # It stops the export where there is no Inkscape. The template for print converts SVG itself.
+    config.SVG2PDFPreprocessor.enabled = False
     return config
 
 

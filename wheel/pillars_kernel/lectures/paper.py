@@ -3,22 +3,18 @@
 import html
 import os
 import re
-import shutil
-import subprocess
-import tempfile
 from pathlib import Path
 from typing import Any
-from urllib.parse import quote
 
 from nbconvert.filters import convert_pandoc
 from nbconvert.preprocessors import Preprocessor
 from nbformat.v4 import new_output
 
-from .places import node_modules
+from .drawings import printed_mermaid, printed_svg, svg_of
 from .steppers import listed_steps
 
 MERMAID = re.compile(r"^```mermaid\n(.*?)^```$", re.MULTILINE | re.DOTALL)
-BROWSERS = ("chromium", "chromium-browser", "google-chrome")
+NOT_PRINTED = r"\emph{This drawing is in SVG. To print it, install Chromium or Chrome.}"
 
 
 class Print(Preprocessor):
@@ -30,6 +26,7 @@ class Print(Preprocessor):
             if cell.get("outputs"):
                 cell.outputs = [part for output in cell.outputs for part in parts(output)]
             for output in cell.get("outputs", []):
+                add_drawing(output, resources)
                 add_latex(output)
         return notebook, resources
 
@@ -68,31 +65,23 @@ def add_latex(output: Any) -> None:
             data["text/latex"] = r"{\let\footnotesize\scriptsize" + "\n" + data["text/latex"] + "}"
 
 
+def add_drawing(output: Any, resources: dict[str, Any]) -> None:
+    """Gives LaTeX a PDF of an output that exists only as SVG, or else a sentence."""
+    if svg := svg_of(output.get("data", {})):
+        printed = printed_svg(svg)
+        image = r"\begin{center}\adjustimage{max size={0.9\linewidth}{0.6\paperheight}}{%s}\end{center}"
+        output.data["text/latex"] = image % kept(printed, resources) if printed else NOT_PRINTED
+
+
 def picture(diagram: re.Match[str], resources: dict[str, Any]) -> str:
     """Markdown that shows a Mermaid diagram as a picture, or else its source."""
-    if not (printed := drawn(diagram[1])):
-        return diagram[0]
+    printed = printed_mermaid(diagram[1])
+    return f"![]({kept(printed, resources)})" if printed else diagram[0]
+
+
+def kept(printed: bytes, resources: dict[str, Any]) -> str:
+    """Adds a PDF to the files that are written beside the article, and returns its path."""
     files = resources["outputs"] if isinstance(resources.get("outputs"), dict) else resources.setdefault("outputs", {})
     name = os.path.join(resources.get("output_files_dir") or "", f"diagram_{len(files)}.pdf")
     files[name] = printed
-    return f"![]({Path(name).as_posix()})"
-
-
-def drawn(diagram: str) -> bytes | None:
-    """Mermaid's diagram as a PDF of its size; none where there is no browser to draw it, or no Mermaid."""
-    browser, libraries = next(filter(None, map(shutil.which, BROWSERS)), None), node_modules()
-    if not browser or not libraries:
-        return None
-    # Ubuntu's Chromium has a /tmp of its own, and cannot read hidden folders.
-    home = Path.home() if os.access(Path.home(), os.W_OK) else None
-    with tempfile.TemporaryDirectory(prefix="pillars-diagram-", dir=home) as folder:
-        shutil.copy(libraries / "@mermaid-js/tiny/dist/mermaid.tiny.js", folder)
-        page = Path(shutil.copy(Path(__file__).with_name("diagram.html"), folder))
-        printed = page.with_suffix(".pdf")
-        options = ["--headless", "--disable-gpu", "--no-first-run", "--disable-background-networking"]
-        options += [f"--user-data-dir={folder}/user", "--virtual-time-budget=20000", "--no-pdf-header-footer"]
-        if hasattr(os, "geteuid") and os.geteuid() == 0:
-            options.append("--no-sandbox")  # root's browser does not start without
-        command = [browser, *options, f"--print-to-pdf={printed}", f"{page.as_uri()}#{quote(diagram)}"]
-        subprocess.run(command, capture_output=True, timeout=120, check=False)
-        return printed.read_bytes() if printed.is_file() else None
+    return Path(name).as_posix()
