@@ -1,4 +1,5 @@
 """JupyterLab in a browser, used as a student does: by menus, keys and the mouse. Figures are compared as pictures."""
+
 import io
 import os
 import pathlib
@@ -27,7 +28,9 @@ def browser():
     """The browser that PILLARS_BROWSER names, else one on PATH, else none."""
     if named := os.environ.get("PILLARS_BROWSER"):
         if not (program := shutil.which(named)):
-            raise FileNotFoundError(f"PILLARS_BROWSER is {named!r}, which is no program: name Chromium or Chrome, or unset it")
+            raise FileNotFoundError(
+                f"PILLARS_BROWSER is {named!r}, which is no program: name Chromium or Chrome, or unset it"
+            )
         return program
     return next(filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None)
 
@@ -72,7 +75,15 @@ class Browser(unittest.TestCase):
     @classmethod
     def serve(cls):
         """Starts JupyterLab for the folder `files`, with no settings but its own; its address and token."""
-        own = {name: str(cls.folder / name) for name in ("JUPYTER_CONFIG_DIR", "JUPYTER_RUNTIME_DIR", "JUPYTERLAB_SETTINGS_DIR", "JUPYTERLAB_WORKSPACES_DIR")}
+        own = {
+            name: str(cls.folder / name)
+            for name in (
+                "JUPYTER_CONFIG_DIR",
+                "JUPYTER_RUNTIME_DIR",
+                "JUPYTERLAB_SETTINGS_DIR",
+                "JUPYTERLAB_WORKSPACES_DIR",
+            )
+        }
         # A new user is asked about news, in front of the figures.
         news = cls.folder / "JUPYTERLAB_SETTINGS_DIR/@jupyterlab/apputils-extension/notification.jupyterlab-settings"
         news.parent.mkdir(parents=True)
@@ -81,8 +92,19 @@ class Browser(unittest.TestCase):
         log = cls.folder / "log"
         with log.open("w") as said:
             server = subprocess.Popen(
-                [sys.executable, "-m", "jupyterlab", "--no-browser", "--allow-root", "--port=0", f"--ServerApp.root_dir={cls.folder}/files"],
-                env={**os.environ, **own}, stdout=said, stderr=said)
+                [
+                    sys.executable,
+                    "-m",
+                    "jupyterlab",
+                    "--no-browser",
+                    "--allow-root",
+                    "--port=0",
+                    f"--ServerApp.root_dir={cls.folder}/files",
+                ],
+                env={**os.environ, **own},
+                stdout=said,
+                stderr=said,
+            )
         cls.addClassCleanup(server.wait)
         cls.addClassCleanup(server.terminate)
         deadline = time.monotonic() + PATIENCE
@@ -123,7 +145,11 @@ class Browser(unittest.TestCase):
         """A screenshot of each of the chapter's figures; none is broken or empty."""
         expect(self.figures).to_have_count(CHAPTER.read_text().count("<figure"))
         for figure in self.figures.all():
-            self.assertTrue(figure.evaluate("async image => { await image.decode(); return image.width > 300 && image.height > 100 }"))
+            self.assertTrue(
+                figure.evaluate(
+                    "async image => { await image.decode(); return image.width > 300 && image.height > 100 }"
+                )
+            )
         return [self.picture(figure) for figure in self.figures.all()]
 
     def picture(self, figure):
@@ -142,7 +168,9 @@ class Browser(unittest.TestCase):
         """A notebook of these cells in the folder."""
         kernelspec = {"name": "pillars", "display_name": "Rust (Pillars)", "language": "rust"}
         cells = [nbformat.v4.new_code_cell(code) for code in codes]
-        nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata={"kernelspec": kernelspec}), self.folder / "files" / name)
+        nbformat.write(
+            nbformat.v4.new_notebook(cells=cells, metadata={"kernelspec": kernelspec}), self.folder / "files" / name
+        )
 
     def save(self, name):
         with self.page.expect_response(lambda answer: answer.request.method == "PUT" and name in answer.url):
@@ -174,7 +202,10 @@ class Browser(unittest.TestCase):
 
     def test_without_its_write_back_abd_has_a_counterexample(self):
         chapter = nbformat.read(CHAPTER.with_name("06-cap.ipynb"), 4)
-        chapter.cells += [nbformat.v4.new_code_cell(code) for code in ("let kept = register(2);", "kept.search().requests(2).run().holds()")]
+        chapter.cells += [
+            nbformat.v4.new_code_cell(code)
+            for code in ("let kept = register(2);", "kept.search().requests(2).run().holds()")
+        ]
         nbformat.write(chapter, self.folder / "files/06-cap.ipynb")
         (self.folder / "files/data").symlink_to(CHAPTER.with_name("data"))
         self.open("06-cap.ipynb")
@@ -247,11 +278,14 @@ class Browser(unittest.TestCase):
         self.assertGreater(differing(before, self.picture(moved.locator(".jupyter-widgets figure img"))), SAME)
 
     def test_sliders_and_steps_work_in_a_notebook_and_in_its_page_without_a_kernel(self):
-        self.write("explored.ipynb", [
-            'explore(slider("servers", 1..=4, 1), |n| Chart::new("up").line("l", &[0.0, 1.0], &[0.0, f64::from(n)]).y_limits(0.0, 4.0));',
-            "let calm = Scenario::nodes(3).clients(1).think(1.0).until(10.0).settling(1.0);",
-            'Stepper::new("One proposer", "ms", &calm.trace(Paxos::new, 0).1)',
-        ])
+        self.write(
+            "explored.ipynb",
+            [
+                'explore(slider("servers", 1..=4, 1), |n| Chart::new("up").line("l", &[0.0, 1.0], &[0.0, f64::from(n)]).y_limits(0.0, 4.0));',
+                "let calm = Scenario::nodes(3).clients(1).think(1.0).until(10.0).settling(1.0);",
+                'Stepper::new("One proposer", "ms", &calm.trace(Paxos::new, 0).1)',
+            ],
+        )
         self.open("explored.ipynb")
         self.run_all()
         self.explores(self.page)
@@ -271,6 +305,23 @@ class Browser(unittest.TestCase):
         page.goto(notebook.with_suffix(".html").as_uri())
         expect(page.locator("figure img")).to_have_count(2)
         expect(page.locator("input, button, select")).to_have_count(0)
+
+    def test_controls_show_dollar_signs_as_typed_and_speak_their_values(self):
+        controls = '(slider("from $1 to $5", 100..=900, 100).at(300), choice("plan", ["$1 to $2", "free"]))'
+        self.write(
+            "dollars.ipynb",
+            [f'{how}({controls}, |(a, _)| Html(format!("<b>{{a}}</b>")));' for how in ("explore", "interact")]
+            + ['Markdown("$x$")'],
+        )
+        self.open("dollars.ipynb")
+        self.run_all()
+        explored, moved, formula = self.page.locator(".jp-OutputArea").all()
+        expect(formula.locator("mjx-container")).to_have_count(1)
+        expect(explored.get_by_role("slider", name="from $1 to $5")).to_have_attribute("aria-valuetext", "300")
+        expect(explored.locator("option").first).to_have_text("$1 to $2")
+        expect(moved.locator(".widget-label").first).to_have_text("from $1 to $5")
+        expect(moved).to_contain_text("from $1 to $5 = 300, plan = $1 to $2")
+        expect(self.page.locator("mjx-container")).to_have_count(1)
 
     def explores(self, page):
         """Moves the slider to its second position of four, and goes one step on."""
@@ -331,7 +382,9 @@ class Browser(unittest.TestCase):
         self.cells.last.locator(".cm-content").click()
         for key in ("ControlOrMeta+a", "ControlOrMeta+v", "ControlOrMeta+Enter"):
             self.page.keyboard.press(key)
-        expect(self.cells.last.locator(".jp-OutputArea")).to_contain_text("claim failed: This schedule keeps the promise")
+        expect(self.cells.last.locator(".jp-OutputArea")).to_contain_text(
+            "claim failed: This schedule keeps the promise"
+        )
         expect(self.cells.last.locator(".jp-OutputArea")).to_contain_text(BROKEN)
 
         self.save("played.ipynb")

@@ -1,11 +1,15 @@
 """Slides and pages in a browser. The notebook is made here; the chapters only lend it a step-through diagram."""
 
+import base64
+import json
 import os
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
+import zlib
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -19,6 +23,7 @@ from test_browser import QUIET, browser
 NOTEBOOKS = Path(__file__).parents[2] / "notebooks"
 CHAPTERS = sorted(NOTEBOOKS.glob("*.ipynb"))
 sys.path.insert(0, str(NOTEBOOKS.with_name("wheel")))
+from pillars_kernel.lectures.drawings import BROWSERS
 from pillars_kernel.lectures.steppers import listed_steps
 
 STEPS = [f"    let step_{number} = {'1 + ' * 16}1;" for number in range(11)]
@@ -144,11 +149,39 @@ class Lecture(unittest.TestCase):
         self.assertEqual(page.locator("figure:visible").count(), 1)
         self.assertEqual(page.locator(".pillars-whole-run li:visible").count(), steps)
 
+    def test_dollar_signs_in_controls_are_no_formulas(self) -> None:
+        script = (NOTEBOOKS.with_name("src") / "library/pillars/display/player.js").read_text()
+        texts = ["$1 to $2", "free"]
+        controls = [{"label": "from $1 to $5", "texts": texts, "at": 0, "slides": slides} for slides in (True, False)]
+        packed = base64.b64encode(zlib.compress(json.dumps({"controls": controls, "runs": [["a"]] * 4}).encode()))
+        html = f'<div><div></div><script>({script})(document.currentScript.parentElement,"{packed.decode()}")</script></div>'
+        cells = [code("", "", new_output("display_data", {"text/html": html})), new_markdown_cell("$x$")]
+        page = self.browser.new_page()
+        self.addCleanup(page.close)
+        page.goto(self.exported(new_notebook(cells=cells), "dollars.html", "--to=html").as_uri())
+        page.wait_for_selector("select")
+        page.evaluate("MathJax.startup.promise.then(() => MathJax.typesetPromise())")
+        self.assertEqual(page.locator("mjx-container").count(), 1)
+        self.assertEqual(page.locator("label output").inner_text().strip(), "$1 to $2")
+
     def test_latex_has_the_steps_and_no_claims(self) -> None:
         article = self.exported(lecture(), "paper.tex", "--to=latex").read_text()
         steps = listed_steps(stepper().data["text/html"]).count("<li>")
         self.assertEqual(article.partition("\\begin{document}")[2].count("\\item"), len(ITEMS) + steps)
         self.assertNotIn("Said twice.", article)
+
+    def test_latex_has_drawings_that_exist_only_as_svg(self) -> None:
+        svg = '<svg width="300" height="100" xmlns="http://www.w3.org/2000/svg"><circle r="50"/></svg>'
+        forms = [{"image/svg+xml": svg}, {"text/html": f'<div style="">{svg}\n</div>'}]
+        notebook = new_notebook(cells=[code("", "", new_output("display_data", data)) for data in forms])
+        article = self.exported(notebook, "drawn.tex", "--to=latex")
+        files = re.findall(r"\\adjustimage.*{(.*\.pdf)}", article.read_text())
+        self.assertEqual(len(files) + article.read_text().count("To print it, install Chromium"), 2)
+        self.assertEqual(bool(files), any(map(shutil.which, BROWSERS)))
+        for file in files:
+            # One page, of the drawing's size in points.
+            pages = re.findall(rb"/MediaBox \[0 0 (\d+)[.\d]* (\d+)", (article.parent / file).read_bytes())
+            self.assertEqual([(int(width) // 10, int(height) // 10) for width, height in pages], [(22, 7)])
 
 
 if __name__ == "__main__":

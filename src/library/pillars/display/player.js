@@ -16,6 +16,8 @@ async function (root, packed) {
     return element;
   };
   const panel = document.createElement("div");
+  // Dollar signs in labels and choices are not formulas.
+  panel.className = "tex2jax_ignore mathjax_ignore";
   panel.style.cssText = "display:flex;flex-wrap:wrap;gap:.4em 1.5em;align-items:center;margin:.5em 0";
   root.prepend(panel);
 
@@ -49,6 +51,7 @@ async function (root, packed) {
       track.max = steps.length - 1;
       track.value = step;
       count.textContent = `${step + 1} of ${steps.length}`;
+      track.setAttribute("aria-valuetext", count.textContent);
     }
   };
 
@@ -63,6 +66,7 @@ async function (root, packed) {
     }
     const range = add(label, "input", { type: "range", min: 0, max: control.texts.length - 1, value: at[i] });
     range.style.cssText = "vertical-align:middle;width:12em";
+    range.setAttribute("aria-valuetext", control.texts[at[i]]);
     const value = add(label, "output", { textContent: " " + control.texts[at[i]] });
     const go = (to) => {
       range.value = at[i] = to;

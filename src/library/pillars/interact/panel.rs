@@ -4,7 +4,7 @@ use super::controls::Part;
 use super::model::{Model, merge};
 use crate::cell;
 use crate::display::{self, Bundle, Handle};
-use crate::text::escape;
+use crate::text::{content, escape};
 use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -114,6 +114,9 @@ impl Board {
 const ANEW: &str = "The page was reloaded: this figure follows the controls. The one below will do so \
                     again after you run the cell.";
 
+/// The classes of an element in which MathJax 2 and 3 look for no formulas.
+const NO_FORMULAS: &str = "tex2jax_ignore mathjax_ignore";
+
 const NOTHING: &str = "interact: the closure returns nothing to show; end it with the value to show, without a `;`, \
                        instead of printing or displaying it";
 
@@ -126,7 +129,9 @@ pub fn titled(parts: &[Part], at: &[usize], figure: Bundle) -> Bundle {
         parts.iter().zip(at).map(|(part, at)| format!("{} = {}", part.label, part.texts[*at]));
     let title = values.collect::<Vec<_>>().join(", ");
     let plain = format!("{title}\n{}", figure.text("text/plain").unwrap_or_default());
-    let html = figure.text("text/html").map(|html| format!("<div>{}</div>{html}", escape(&title)));
+    let html = figure
+        .text("text/html")
+        .map(|html| format!("<div class=\"{NO_FORMULAS}\">{}</div>{html}", content(&title)));
     let figure = figure.with("text/plain", plain);
     match html {
         Some(html) => figure.with("text/html", html),
@@ -146,6 +151,14 @@ fn models(parts: &[Part]) -> (Vec<(Model, Option<Model>)>, Board) {
             &mut state,
             &json!({ "description": part.label, "style": style.name(), name: value }),
         );
+        if part.label.contains(['$', '\\']) {
+            // A widget typesets formulas in its description, unless that is HTML which forbids it. It also looks for
+            // them in the source of that HTML, so their signs are written as numbers.
+            let label = content(&part.label).replace('$', "&#36;").replace('\\', "&#92;");
+            let label = format!("<span class=\"{NO_FORMULAS}\">{label}</span>");
+            let html = json!({ "description": label, "description_allow_html": true, "tooltip": part.label });
+            merge(&mut state, &html);
+        }
         let widget = Model::open(part.widget, true, state);
         let play = part.play.map(|interval| {
             let last = part.texts.len() - 1;
