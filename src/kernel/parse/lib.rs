@@ -159,7 +159,7 @@ pub fn split_with<W: Into<Option<bool>>>(code: &str, writes_items: &dyn Fn(&str)
                 if has_attribute(&item, TEST) || has_attribute(&item, FOR_TESTS) {
                     split.tests.extend(text.for_tests(&item));
                 }
-                if !has_attribute(&item, FOR_TESTS) {
+                if !has_attribute(&item, FOR_TESTS) && !declares_plotters(&item) {
                     text.describe(&item, &mut split.items);
                     if let ast::Item::ExternCrate(item) = &item {
                         split.extern_crates.extend(item.name_ref().map(|name| name.to_string()));
@@ -446,6 +446,13 @@ fn has_code(file: &SyntaxNode, range: TextRange, out: &[TextRange]) -> bool {
     let tokens = file.descendants_with_tokens().filter_map(NodeOrToken::into_token);
     let mut code = tokens.filter(|token| !token.kind().is_trivia()).map(|token| token.text_range());
     code.any(|at| range.contains_range(at) && !out.iter().any(|out| out.contains_range(at)))
+}
+
+/// Whether an item is `extern crate plotters;`, with which plotters' examples begin. It is left out, because cells have
+/// that name already: from the library, or from `:dep`.
+fn declares_plotters(item: &ast::Item) -> bool {
+    let ast::Item::ExternCrate(item) = item else { return false };
+    item.rename().is_none() && item.name_ref().is_some_and(|name| name.text() == "plotters")
 }
 
 #[cfg(test)]
