@@ -317,9 +317,12 @@ impl Compile for Compiler {
             "--emit=metadata",
             &[],
         )?;
-        // A glob import, unlike a prelude, can make a name ambiguous (E0659). In that case the real header is used.
-        let is_right =
-            !reports.is_empty() && !reports.iter().any(|report| report["code"]["code"] == "E0659");
+        // A glob import, unlike a prelude, can make a name ambiguous, which rustc reports as an error or by a lint. In
+        // that case the real header is used.
+        let is_ambiguous = |report: &Value| {
+            matches!(report["code"]["code"].as_str(), Some("E0659" | "ambiguous_glob_imports"))
+        };
+        let is_right = !reports.is_empty() && !reports.iter().any(is_ambiguous);
         if is_right || !source.text.contains(HEADER) {
             return Ok(reports);
         }

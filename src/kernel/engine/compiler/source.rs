@@ -87,7 +87,8 @@ impl From<&Set> for Needed {
 pub const HEADER: &str = "#![allow(warnings)]\n#![feature(prelude_import)]\n#[prelude_import] use ::pillars::scope::*;\n";
 
 /// The header for error messages. It uses no unstable feature, because rustc would then suggest unstable ones too.
-pub const DIAGNOSTICS_HEADER: &str = "#![allow(warnings)]\n\nuse ::pillars::prelude::*;\n";
+pub const DIAGNOSTICS_HEADER: &str =
+    "#![allow(warnings)]\n#![deny(ambiguous_glob_imports)]\nuse ::pillars::prelude::*;\n";
 
 /// The crate name under which a source imports the library for cells, with or without polars.
 pub const LIBRARY: &str = "pillars";
