@@ -18,4 +18,5 @@ mod proxy_logs;
 mod queue_limits;
 mod queueing;
 mod queues;
+mod recordings;
 mod request_logs;

@@ -11,6 +11,8 @@ pub mod number;
 pub mod numbering;
 pub mod process;
 pub mod progress;
+#[doc(hidden)]
+pub mod recording;
 pub mod roots;
 pub mod sim;
 pub mod sorting;

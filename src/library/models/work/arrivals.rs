@@ -1,6 +1,6 @@
 //! Arrival processes: when customers arrive at a queue.
 
-use pillars_core::checks::positive;
+use pillars_core::checks::{not_negative, positive};
 use pillars_core::sim::drawn::Drawn;
 use pillars_core::sim::{Distribution, Rng};
 use std::fmt;
@@ -26,6 +26,8 @@ enum Kind {
     Renewal(Distribution),
     /// Poisson arrivals at a changing rate: the rate and mean duration of each state.
     Modulated(Arc<[(f64, f64)]>),
+    /// Poisson arrivals at a rate that follows the clock: the rate and duration of each period.
+    Scheduled(Arc<[(f64, f64)]>),
     /// The recorded times between arrivals.
     Trace(Arc<[f64]>),
 }
@@ -76,6 +78,34 @@ impl Arrivals {
         Self(Kind::Modulated(states.into()))
     }
 
+    /// Poisson arrivals at a rate that follows a schedule, as in a day with a rush hour. Each period
+    /// has a rate (0 or more per unit of time) and an exact duration. After the last period the
+    /// schedule begins again.
+    ///
+    /// ```
+    /// # use pillars_work::Arrivals;
+    /// // Two hours of calm, a rush hour, and five more hours of calm, in minutes.
+    /// let day = Arrivals::schedule(&[(0.5, 120.0), (1.5, 60.0), (0.5, 300.0)]);
+    /// assert_eq!(day.rate(), 0.625);
+    /// ```
+    ///
+    /// # Panics
+    /// If `periods` is empty, a duration is not positive, or no rate is.
+    #[track_caller]
+    pub fn schedule(periods: &[(f64, f64)]) -> Self {
+        const PLACE: &str = "Arrivals::schedule";
+        for (rate, duration) in periods {
+            not_negative(PLACE, "rate of each period", *rate);
+            positive(PLACE, "duration of each period", *duration);
+        }
+        assert!(
+            periods.iter().any(|(rate, _)| *rate > 0.0),
+            "{PLACE}: at least one period must have a rate above 0, as in &[(0.5, 120.0), (1.5, \
+             60.0)]"
+        );
+        Self(Kind::Scheduled(periods.into()))
+    }
+
     /// Recorded arrivals: the times at which customers arrived, in ascending order. Every
     /// replication has the same arrivals, and no more than the trace.
     ///
@@ -108,7 +138,7 @@ impl Arrivals {
             Kind::Renewal(between) => {
                 between.rate_if_exponential().unwrap_or_else(|| 1.0 / between.mean())
             }
-            Kind::Modulated(states) => {
+            Kind::Modulated(states) | Kind::Scheduled(states) => {
                 let (came, time) = states.iter().fold((0.0, 0.0), |(came, time), (rate, stay)| {
                     (came + rate * stay, time + stay)
                 });
@@ -132,6 +162,26 @@ impl Arrivals {
             Kind::Modulated(states) => Some(states),
             _ => None,
         }
+    }
+
+    /// The periods before `end` in which a schedule has its highest rate. There are none if the rate
+    /// is constant, or changes too often to be drawn.
+    pub(super) fn rushes(&self, end: f64) -> Vec<(f64, f64)> {
+        let Kind::Scheduled(periods) = &self.0 else { return vec![] };
+        let peak = periods.iter().map(|(rate, _)| *rate).fold(0.0, f64::max);
+        let round: f64 = periods.iter().map(|(_, duration)| duration).sum();
+        if periods.iter().all(|(rate, _)| *rate == peak) || end > 50.0 * round {
+            return vec![];
+        }
+        let (mut rushes, mut from) = (vec![], 0.0);
+        for (rate, duration) in periods.iter().cycle() {
+            if from >= end {
+                break;
+            }
+            rushes.extend((*rate == peak).then_some((from, end.min(from + duration))));
+            from += duration;
+        }
+        rushes
     }
 
     /// Whether this is a Poisson process with a constant rate.
@@ -168,11 +218,12 @@ impl Arrivals {
         }
     }
 
-    /// The letter of the arrivals in Kendall's notation: M, D, G and so on, MMPP, or trace.
+    /// The letter of the arrivals in Kendall's notation: M, D, G and so on, MMPP, M(t), or trace.
     pub fn letter(&self) -> String {
         match &self.0 {
             Kind::Renewal(between) => between.letter(),
             Kind::Modulated(_) => "MMPP".to_owned(),
+            Kind::Scheduled(_) => "M(t)".to_owned(),
             Kind::Trace(_) => "trace".to_owned(),
         }
     }
@@ -182,6 +233,9 @@ impl Arrivals {
         match &self.0 {
             Kind::Renewal(between) => Coming::Renewal(Drawn::new(between, stream)),
             Kind::Modulated(states) => Coming::Modulated { states, stream, state: 0, left: None },
+            Kind::Scheduled(periods) => {
+                Coming::Scheduled { periods, stream, period: 0, left: periods[0].1 }
+            }
             Kind::Trace(between) => Coming::Trace(between.iter()),
         }
     }
@@ -211,6 +265,13 @@ pub(super) enum Coming<'a> {
         state: usize,
         left: Option<f64>,
     },
+    Scheduled {
+        periods: &'a [(f64, f64)],
+        stream: Rng,
+        /// The current period, and how much longer it lasts.
+        period: usize,
+        left: f64,
+    },
     Trace(std::slice::Iter<'a, f64>),
 }
 
@@ -224,7 +285,27 @@ impl Coming<'_> {
             Self::Modulated { states, stream, state, left } => {
                 modulated(states, stream, state, left)
             }
+            Self::Scheduled { periods, stream, period, left } => {
+                scheduled(periods, stream, period, left)
+            }
         }
+    }
+}
+
+/// The next arrival comes when the integral of the rate has grown by an exponential amount.
+fn scheduled(periods: &[(f64, f64)], stream: &mut Rng, period: &mut usize, left: &mut f64) -> f64 {
+    let (mut needed, mut waited) = (stream.exponential(), 0.0);
+    loop {
+        let rate = periods[*period].0;
+        if needed < rate * *left {
+            *left -= needed / rate;
+            return waited + needed / rate;
+        }
+        pillars_core::interrupt::tick();
+        needed -= rate * *left;
+        waited += *left;
+        *period = (*period + 1) % periods.len();
+        *left = periods[*period].1;
     }
 }
 

@@ -10,6 +10,7 @@ use super::tally::Tally;
 use super::theory::TheoryError;
 use pillars_core::checks::positive;
 use pillars_core::columns::Columns;
+use pillars_core::recording::{Change, Job, Witness};
 use pillars_core::sim::clocks::Clocks;
 use pillars_core::sim::drawn::Drawn;
 use pillars_core::sim::{Distribution, Trials, replicate};
@@ -227,7 +228,7 @@ impl Balancer {
     }
 
     #[track_caller]
-    fn check(&self, place: &str, customers: usize) {
+    pub(super) fn check(&self, place: &str, customers: usize) {
         assert!(customers >= 1, "{place}: there must be at least 1 customer, but there are 0");
         if let Some(count) = self.arrivals.count() {
             assert!(
@@ -281,10 +282,21 @@ impl Balancer {
     }
 
     /// Runs one replication, and calls `left` for each customer that leaves, with its server.
-    pub(super) fn run(&self, order: Order, mut left: impl FnMut(&Visit, usize)) -> Run {
-        if let Some(hedge) = self.hedge {
-            return hedge::run(self, hedge, order, left);
+    pub(super) fn run(&self, order: Order, left: impl FnMut(&Visit, usize)) -> Run {
+        match self.hedge {
+            Some(hedge) => hedge::run(self, hedge, order, left),
+            None => self.witnessed(order, left, &mut ()),
         }
+    }
+
+    /// The same without hedging, and tells a witness what happens.
+    pub(super) fn witnessed(
+        &self,
+        order: Order,
+        mut left: impl FnMut(&Visit, usize),
+        witness: &mut impl Witness,
+    ) -> Run {
+        let starts = |work| Change::Starts { server: None, work: Some(work) };
         let count = self.speeds.len();
         let mut coming = self.arrivals.begin(order.stream("arrivals"));
         let mut services = Drawn::new(&self.service, order.stream("services"));
@@ -304,7 +316,7 @@ impl Balancer {
         let (mut sent, mut away) = (vec![0u64; count], 0u64);
         let mut news = self.stale.unwrap_or(f64::INFINITY);
         let mut arrival = coming.next();
-        while gone < order.warmup + order.counted {
+        while gone < order.warmup + order.counted && !witness.has_enough() {
             batch += 1;
             if batch == BATCH {
                 pillars_core::interrupt::tick();
@@ -337,8 +349,12 @@ impl Balancer {
                 let wait = std::mem::replace(&mut began[at], now) - came;
                 servers.present[at] -= 1;
                 present -= 1;
+                witness.sees(now, at, Job::new(number, 0), Change::Finishes);
                 match lines[at].front() {
-                    Some((_, _, next)) => departures.set(at, now + next),
+                    Some(&(next, _, work)) => {
+                        departures.set(at, now + work);
+                        witness.sees(now, at, Job::new(next, 0), starts(work));
+                    }
                     None => {
                         departures.set(at, f64::INFINITY);
                         busy -= 1;
@@ -367,7 +383,10 @@ impl Balancer {
                 }
             } else {
                 let at = chooser.choose(&servers);
-                let service = services.next() / self.speeds[at];
+                let work = services.next();
+                let service = work / self.speeds[at];
+                witness.arrives(now, Some(work));
+                witness.sees(now, at, Job::new(number, 0), Change::Joins);
                 servers.present[at] += 1;
                 present += 1;
                 let ends = if self.stale.is_some() {
@@ -385,6 +404,7 @@ impl Balancer {
                     busy += 1;
                     began[at] = now;
                     departures.set(at, now + service);
+                    witness.sees(now, at, Job::new(number, 0), starts(service));
                 }
                 lines[at].push_back((number, now, service));
                 number += 1;

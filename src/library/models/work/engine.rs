@@ -8,24 +8,39 @@ use super::run::{BATCH, Order, Outcome, Run, Visit};
 use super::services::Services;
 use super::sharing;
 use super::tally::Tally;
+use pillars_core::recording::{Change, Job, Witness};
 use pillars_core::sim::clocks::Clocks;
 use pillars_core::sim::{Calendar, Rng};
 use std::collections::VecDeque;
 
 /// Runs one replication, which starts empty, and calls `left` for each customer that leaves.
 pub(super) fn run(queue: &Queue, order: Order, left: impl FnMut(&Visit)) -> Run {
+    witnessed(queue, order, left, &mut ())
+}
+
+/// The same, and tells a witness what happens.
+pub(super) fn witnessed(
+    queue: &Queue,
+    order: Order,
+    left: impl FnMut(&Visit),
+    witness: &mut impl Witness,
+) -> Run {
     match &queue.discipline {
-        Discipline::Ps => sharing::run(queue, order, left),
-        Discipline::Fifo => Engine::new(queue, order, left, VecDeque::new()).run(),
-        Discipline::Lifo => Engine::new(queue, order, left, Stack::default()).run(),
-        Discipline::Siro => Engine::new(queue, order, left, Crowd::default()).run(),
-        Discipline::Choose(choose) => Engine::new(queue, order, left, Chosen::by(choose)).run(),
+        Discipline::Ps => sharing::run(queue, order, left, witness),
+        Discipline::Fifo => Engine::new(queue, order, left, witness, VecDeque::new()).run(),
+        Discipline::Lifo => Engine::new(queue, order, left, witness, Stack::default()).run(),
+        Discipline::Siro => Engine::new(queue, order, left, witness, Crowd::default()).run(),
+        Discipline::Choose(choose) => {
+            Engine::new(queue, order, left, witness, Chosen::by(choose)).run()
+        }
         keyed @ (Discipline::Sjf
         | Discipline::Srpt
         | Discipline::LifoPreemptive
         | Discipline::Priority
         | Discipline::PriorityPreemptive
-        | Discipline::ByKey { .. }) => Engine::new(queue, order, left, Ranked::by(keyed)).run(),
+        | Discipline::ByKey { .. }) => {
+            Engine::new(queue, order, left, witness, Ranked::by(keyed)).run()
+        }
     }
 }
 
@@ -63,12 +78,17 @@ struct Server {
     is_down: bool,
 }
 
-struct Engine<'a, W, F> {
+/// The stations that a witness is told of: the queue, and the customers that will retry.
+const QUEUE: usize = 0;
+const AWAY: usize = 1;
+
+struct Engine<'a, W, F, T> {
     queue: &'a Queue,
     order: Order,
     coming: Coming<'a>,
     services: Services<'a>,
     left: F,
+    witness: &'a mut T,
     waiting: W,
     places: Vec<Place>,
     free: Vec<u32>,
@@ -101,8 +121,8 @@ struct Streams {
     breakdowns: Rng,
 }
 
-impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
-    fn new(queue: &'a Queue, order: Order, left: F, waiting: W) -> Self {
+impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
+    fn new(queue: &'a Queue, order: Order, left: F, witness: &'a mut T, waiting: W) -> Self {
         let servers = queue.servers as u32;
         let mut engine = Self {
             queue,
@@ -110,6 +130,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
             coming: queue.arrivals.begin(order.stream("arrivals")),
             services: Services::of(queue, order),
             left,
+            witness,
             waiting,
             places: vec![],
             free: vec![],
@@ -151,7 +172,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
         if self.order.warmup == 0 {
             self.tally.open();
         }
-        while self.gone < all {
+        while self.gone < all && !self.witness.has_enough() {
             batch += 1;
             if batch == BATCH {
                 pillars_core::interrupt::tick();
@@ -187,8 +208,22 @@ impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
         self.tally.advance(to, self.waits as f64, self.present as f64, self.busy as f64);
     }
 
+    #[inline(always)]
+    fn tell(&mut self, site: usize, customer: Customer, change: Change) {
+        self.witness.sees(self.now, site, Job::new(customer.number, customer.class), change);
+    }
+
+    /// Tells what happens to the customer at a place in the list.
+    #[inline(always)]
+    fn tell_of(&mut self, place: u32, change: Change) {
+        if T::IS_PRESENT {
+            self.tell(QUEUE, self.places[place as usize].customer, change);
+        }
+    }
+
     fn newcomer(&mut self) -> Customer {
         let (class, service) = self.services.next();
+        self.witness.arrives(self.now, Some(service));
         let number = self.number;
         self.number += 1;
         Customer {
@@ -206,8 +241,10 @@ impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
     fn enters(&mut self, customer: Customer) {
         let is_full = self.queue.capacity.is_some_and(|capacity| self.present >= capacity);
         if is_full || self.balks() {
+            self.tell(QUEUE, customer, Change::IsRejected);
             return self.turned_away(customer, Outcome::Lost, self.now);
         }
+        self.tell(QUEUE, customer, Change::Joins);
         let place = self.place(customer);
         self.present += 1;
         if let Some(server) = self.idle.pop() {
@@ -262,6 +299,8 @@ impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
         self.servers[server as usize].job = Some(place);
         self.busy += 1;
         self.departures.set(server as usize, self.now + at.customer.left);
+        let work = Some(at.customer.left);
+        self.tell_of(place, Change::Starts { server: Some(server), work });
     }
 
     /// The server whose customer a newcomer interrupts, if any: the one with the largest key, if it
@@ -300,6 +339,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
         at.version = at.version.wrapping_add(1);
         self.waits += 1;
         self.waiting.push(place, &at.customer);
+        self.tell_of(place, Change::IsInterrupted);
     }
 
     /// A customer has been served.
@@ -309,6 +349,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
         let at = &self.places[place as usize];
         let (customer, entered, since) = (at.customer, at.entered, at.since);
         self.busy -= 1;
+        self.tell(QUEUE, customer, Change::Finishes);
         self.leaves(place, State::Free);
         // If the service was not interrupted, the wait is known exactly from its start, which
         // avoids rounding errors late in a run.
@@ -360,14 +401,18 @@ impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
                 let (customer, entered) = (at.customer, at.entered);
                 let state = if self.waiting.gone(place) { State::Free } else { State::Gone };
                 self.waits -= 1;
+                self.tell(QUEUE, customer, Change::GivesUp);
                 self.leaves(place, state);
                 self.turned_away(customer, Outcome::Abandoned, entered);
             }
             Timer::ComesAgain(at) => {
                 self.home.push(at);
-                self.enters(self.away[at as usize]);
+                let customer = self.away[at as usize];
+                self.tell(AWAY, customer, Change::Finishes);
+                self.enters(customer);
             }
             Timer::Breaks(server) => {
+                self.witness.sees(self.now, QUEUE, Job::default(), Change::Breaks(server));
                 self.servers[server as usize].is_down = true;
                 self.idle.retain(|other| *other != server);
                 if let Some(place) = self.servers[server as usize].job {
@@ -383,6 +428,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
                 }
             }
             Timer::IsRepaired(server) => {
+                self.witness.sees(self.now, QUEUE, Job::default(), Change::IsRepaired(server));
                 self.servers[server as usize].is_down = false;
                 match self.servers[server as usize].job.take() {
                     // Customers that arrived in the meantime may have precedence.
@@ -414,6 +460,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit)> Engine<'a, W, F> {
                 None => self.away.push(again),
             }
             self.timers.schedule_at(self.now + delay, Timer::ComesAgain(at));
+            self.tell(AWAY, customer, Change::Joins);
             return;
         }
         self.ends(&customer, self.now - entered, outcome, self.now);

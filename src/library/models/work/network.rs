@@ -2,12 +2,9 @@
 
 use super::closed::{self, Visited};
 use super::flow::Flow;
-use super::run::{BATCH, Order};
-use super::tally::little;
 use super::theory::{TheoryError, erlang_c};
 use pillars_core::checks::positive;
-use pillars_core::sim::{Calendar, Distribution, Estimate, Rng, Trials, linear, replicate};
-use std::collections::VecDeque;
+use pillars_core::sim::{Distribution, linear};
 
 /// A queueing network: stations with a first-come-first-served queue and equal servers, and the
 /// probabilities with which customers go from one station to another.
@@ -22,20 +19,20 @@ use std::collections::VecDeque;
 /// ```
 #[derive(Clone, Debug, PartialEq)]
 pub struct Network {
-    stations: Vec<Station>,
+    pub(super) stations: Vec<Station>,
     /// The probabilities of going from each station to each other one; the rest leaves the network.
-    routes: Vec<Vec<f64>>,
+    pub(super) routes: Vec<Vec<f64>>,
     /// The arrivals from outside at each station per unit of time, or the number of circulating
     /// customers.
-    load: Load,
+    pub(super) load: Load,
 }
 
 /// A station of a queueing network.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Station {
-    name: String,
-    service: Distribution,
-    servers: usize,
+    pub(super) name: String,
+    pub(super) service: Distribution,
+    pub(super) servers: usize,
 }
 
 impl Station {
@@ -52,7 +49,7 @@ impl Station {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum Load {
+pub(super) enum Load {
     Open(Vec<f64>),
     Closed(usize),
 }
@@ -291,7 +288,7 @@ impl Network {
 
     /// A station that customers can reach, but from which they cannot leave an open network, or
     /// return to the first station of a closed one.
-    fn trap(&self) -> Option<&str> {
+    pub(super) fn trap(&self) -> Option<&str> {
         let n = self.stations.len();
         let (begin, ends): (Vec<usize>, Vec<bool>) = match &self.load {
             Load::Closed(_) => (vec![0], (0..n).map(|i| i == 0).collect()),
@@ -308,175 +305,7 @@ impl Network {
         trap.map(|at| self.stations[at].name.as_str())
     }
 
-    /// A random stream for each station, by its name, so that changing one station does not change
-    /// the service times of the others. Stations with the same name, or with that of another stream
-    /// of the network, are distinguished by their number.
-    fn streams(&self, order: Order) -> Vec<Rng> {
-        let mut taken = vec!["arrivals".to_owned(), "routes".to_owned()];
-        let of = |(number, station): (usize, &Station)| {
-            let mut name = station.name.clone();
-            while taken.contains(&name) {
-                name += &format!(" {number}");
-            }
-            let stream = order.stream(&name);
-            taken.push(name);
-            stream
-        };
-        self.stations.iter().enumerate().map(of).collect()
-    }
-
-    fn names(&self) -> Vec<String> {
+    pub(super) fn names(&self) -> Vec<String> {
         self.stations.iter().map(|station| station.name.clone()).collect()
-    }
-
-    /// Simulates the network, starting empty, or with all customers at the first station if it is
-    /// closed. `trials` counts customers that leave, or visits of the first station in a closed
-    /// network.
-    ///
-    /// # Panics
-    /// If `trials` has no customers, or customers of an open network reach a station from which
-    /// they can never leave.
-    #[track_caller]
-    pub fn simulate(&self, trials: Trials) -> Flow<Estimate> {
-        let Trials { replications, customers: counted, warmup, seed } = trials;
-        assert!(counted >= 1, "Network::simulate: each replication needs at least 1 customer");
-        if let Some(station) = self.trap() {
-            panic!(
-                "Network::simulate: customers must be able to leave from every station that they \
-                 reach, but from `{station}` they never do; make its probabilities add up to less \
-                 than 1"
-            );
-        }
-        let run = |replication| self.run(Order { seed, replication, warmup, counted });
-        let runs = replicate(replications, run);
-        let over =
-            |of: &dyn Fn(&Flow<f64>) -> f64| Estimate::of(&runs.iter().map(of).collect::<Vec<_>>());
-        let stations = 0..self.stations.len();
-        Flow {
-            time_in_system: over(&|flow| flow.time_in_system),
-            throughput: over(&|flow| flow.throughput),
-            utilization: stations.clone().map(|i| over(&|flow| flow.utilization[i])).collect(),
-            number: stations.map(|i| over(&|flow| flow.number[i])).collect(),
-            names: self.names(),
-        }
-    }
-
-    fn run(&self, order: Order) -> Flow<f64> {
-        let n = self.stations.len();
-        let mut outside = order.stream("arrivals");
-        let mut routes = order.stream("routes");
-        let mut services = self.streams(order);
-        let mut lines: Vec<VecDeque<f64>> = vec![VecDeque::new(); n];
-        let mut busy = vec![0usize; n];
-        // The arrival time of the customer (or the start of its round), by the station where it is
-        // served.
-        let mut departures: Calendar<(u32, f64)> = Calendar::new();
-        let (mut total, mut ends) = (0.0, vec![]);
-        if let Load::Open(arrivals) = &self.load {
-            ends = arrivals
-                .iter()
-                .map(|rate| {
-                    total += rate;
-                    total
-                })
-                .collect();
-        }
-        let mut areas = vec![(0.0, 0.0); n];
-        let mut opened = (0.0, areas.clone());
-        let (mut last, mut stayed, mut gone, mut batch) = (0.0, 0.0, 0usize, 0);
-        // The total time in the network of all customers that have left, including the warm-up.
-        let mut spent = 0.0;
-        macro_rules! enters {
-            ($station:expr, $since:expr, $now:expr) => {{
-                let at: usize = $station;
-                if busy[at] < self.stations[at].servers {
-                    busy[at] += 1;
-                    let service = self.stations[at].service.sample(&mut services[at]);
-                    departures.schedule_at($now + service, (at as u32, $since));
-                } else {
-                    lines[at].push_back($since);
-                }
-            }};
-        }
-        if let Load::Closed(customers) = self.load {
-            (0..customers).for_each(|_| enters!(0, 0.0, 0.0));
-        }
-        let between = |stream: &mut Rng| match total > 0.0 {
-            true => stream.exponential() / total,
-            false => f64::INFINITY,
-        };
-        let mut arrival = between(&mut outside);
-        let all = order.warmup + order.counted;
-        while gone < all {
-            batch += 1;
-            if batch == BATCH {
-                pillars_core::interrupt::tick();
-                batch = 0;
-            }
-            let departure = departures.upcoming().unwrap_or(f64::INFINITY);
-            let now = departure.min(arrival);
-            for (area, (line, busy)) in areas.iter_mut().zip(lines.iter().zip(&busy)) {
-                area.0 += (now - last) * *busy as f64;
-                area.1 += (now - last) * (*busy + line.len()) as f64;
-            }
-            last = now;
-            if arrival < departure {
-                let at = outside.uniform() * total;
-                enters!(ends.partition_point(|end| *end <= at).min(n - 1), now, now);
-                arrival = now + between(&mut outside);
-                continue;
-            }
-            let Some((from, since)) = departures.next() else { break };
-            let from = from as usize;
-            match lines[from].pop_front() {
-                Some(next) => {
-                    let service = self.stations[from].service.sample(&mut services[from]);
-                    departures.schedule_at(now + service, (from as u32, next));
-                }
-                None => busy[from] -= 1,
-            }
-            let mut left = routes.uniform();
-            let to = self.routes[from].iter().position(|p| {
-                left -= p;
-                left < 0.0
-            });
-            let closed = matches!(self.load, Load::Closed(_));
-            // Rounding may leave a remainder, which counts for the last route.
-            let to = if closed { Some(to.unwrap_or(n - 1)) } else { to };
-            let ends = if closed { from == 0 } else { to.is_none() };
-            if ends {
-                gone += 1;
-                spent += now - since;
-                if gone > order.warmup {
-                    stayed += now - since;
-                }
-                if gone == order.warmup {
-                    opened = (now, areas.clone());
-                }
-            }
-            if let Some(to) = to {
-                enters!(to, if closed && from == 0 { now } else { since }, now);
-            }
-        }
-        while let Some((_, since)) = departures.next() {
-            spent += last - since;
-        }
-        spent += lines.iter().flatten().map(|since| last - since).sum::<f64>();
-        little(spent, areas.iter().map(|area| area.1).sum(), 0.0);
-        let span = last - opened.0;
-        let counted = (gone - order.warmup.min(gone)).max(1) as f64;
-        let part = |i: usize, of: fn(&(f64, f64)) -> f64| (of(&areas[i]) - of(&opened.1[i])) / span;
-        Flow {
-            time_in_system: stayed / counted,
-            throughput: counted / span,
-            utilization: (0..n)
-                .map(|i| match self.stations[i].servers {
-                    usize::MAX => part(i, |area| area.0),
-                    servers => part(i, |area| area.0) / servers as f64,
-                })
-                .collect(),
-            number: (0..n).map(|i| part(i, |area| area.1)).collect(),
-            names: self.names(),
-        }
     }
 }

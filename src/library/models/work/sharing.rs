@@ -6,12 +6,18 @@ use super::queue::Queue;
 use super::run::{BATCH, Order, Outcome, Run, Visit};
 use super::services::Services;
 use super::tally::Tally;
+use pillars_core::recording::{Change, Job, Witness};
 use std::collections::BinaryHeap;
 
 /// Runs one replication. With n customers and c servers each is served at the rate min(1, c / n),
 /// so all get the same service in the same time. A customer leaves when the service that each has
 /// received since the start has grown by its own service time.
-pub(super) fn run(queue: &Queue, order: Order, mut left: impl FnMut(&Visit)) -> Run {
+pub(super) fn run(
+    queue: &Queue,
+    order: Order,
+    mut left: impl FnMut(&Visit),
+    witness: &mut impl Witness,
+) -> Run {
     let mut coming = queue.arrivals.begin(order.stream("arrivals"));
     let mut services = Services::of(queue, order);
     let servers = queue.servers as f64;
@@ -27,7 +33,7 @@ pub(super) fn run(queue: &Queue, order: Order, mut left: impl FnMut(&Visit)) -> 
     // The latest time with more customers than servers.
     let (mut shared, rounding) = (0.0f64, queue.rounding());
     let mut arrival = coming.next();
-    while gone < order.warmup + order.counted {
+    while gone < order.warmup + order.counted && !witness.has_enough() {
         batch += 1;
         if batch == BATCH {
             pillars_core::interrupt::tick();
@@ -56,6 +62,7 @@ pub(super) fn run(queue: &Queue, order: Order, mut left: impl FnMut(&Visit)) -> 
             let wait = now - visit.arrival - visit.service;
             let has_waited = shared > visit.arrival && wait > rounding * now;
             (visit.wait, visit.departure) = (if has_waited { wait } else { 0.0 }, now);
+            witness.sees(now, 0, Job::new(visit.number, visit.class), Change::Finishes);
             tally.stayed += now - visit.arrival;
             tally.count(visit);
             left(visit);
@@ -72,9 +79,12 @@ pub(super) fn run(queue: &Queue, order: Order, mut left: impl FnMut(&Visit)) -> 
             let (wait, departure, retries, outcome) = (0.0, 0.0, 0, Outcome::Served);
             let visit =
                 Visit { number, class, arrival: now, wait, service, departure, retries, outcome };
+            let job = Job::new(number, class);
+            witness.arrives(now, Some(service));
             number += 1;
             arrival = now + coming.next();
             if queue.capacity.is_some_and(|capacity| present.len() >= capacity) {
+                witness.sees(now, 0, job, Change::IsRejected);
                 let visit = Visit { departure: now, outcome: Outcome::Lost, ..visit };
                 tally.count(&visit);
                 left(&visit);
@@ -84,6 +94,8 @@ pub(super) fn run(queue: &Queue, order: Order, mut left: impl FnMut(&Visit)) -> 
                 }
                 continue;
             }
+            witness.sees(now, 0, job, Change::Joins);
+            witness.sees(now, 0, job, Change::Starts { server: None, work: Some(service) });
             let place = free.pop().unwrap_or(visits.len() as u32);
             match visits.get_mut(place as usize) {
                 Some(old) => *old = visit,

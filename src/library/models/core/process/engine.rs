@@ -1,8 +1,10 @@
 //! The state of one replication, and its changes. Nothing here calls the reader's code.
 
+use super::filming::Filming;
 use super::measures::{Flow, Named, Tally, TimeAverage};
 use super::station::{Place, Station};
 use super::window::{Stage, Window};
+use crate::recording::{Change, Witness};
 use crate::sim::{Calendar, Rng, Trials};
 use std::collections::VecDeque;
 use std::pin::Pin;
@@ -88,6 +90,8 @@ pub(super) struct Engine {
     pub population: (usize, usize),
     /// Whether waits are being dropped because of a timeout or a cancellation.
     pub is_cancelling: bool,
+    /// The record of the run, if it is made for a picture.
+    pub filming: Option<Box<Filming>>,
     replication: u64,
     streams: Named<Rng>,
     calendar: Calendar<usize>,
@@ -116,6 +120,7 @@ impl Engine {
             outstanding: 0,
             population: (0, 0),
             is_cancelling: false,
+            filming: None,
             replication,
             streams: Named::new(),
             calendar: Calendar::new(),
@@ -155,6 +160,18 @@ impl Engine {
         self.tallies.items.fill(Tally::default());
     }
 
+    pub fn has_filmed_enough(&self) -> bool {
+        self.filming.as_ref().is_some_and(|filming| filming.tape.has_enough())
+    }
+
+    /// Records what happens to a request, if the run is recorded.
+    #[inline(always)]
+    fn film(&mut self, ticket: usize, change: Change) {
+        if let Some(filming) = &mut self.filming {
+            filming.sees(self.now, ticket, change);
+        }
+    }
+
     fn settle_outstanding(&mut self) {
         self.outstanding -= 1;
         if self.window.stage == Stage::RunOut {
@@ -186,6 +203,9 @@ impl Engine {
         let new = &mut self.slots[slot];
         (new.serial, new.body) = (self.spawned, Some(body));
         (new.cohort, new.customer) = (cohort, customer);
+        if let Some(filming) = &mut self.filming {
+            filming.spawns(self.now, slot, class, self.running.map(|parent| parent.slot));
+        }
         let process = ProcessId { slot, serial: self.spawned };
         self.ready.push_back(process);
         process
@@ -255,6 +275,9 @@ impl Engine {
     /// Handles events until a process can go on, and returns it. Returns `None` if the replication
     /// is complete or no event is left.
     pub fn next_process(&mut self) -> Option<(ProcessId, Body)> {
+        if self.has_filmed_enough() {
+            return None;
+        }
         loop {
             if self.window.stage == Stage::RunOut && self.outstanding == 0 {
                 return None;
@@ -291,6 +314,11 @@ impl Engine {
         // A customer's request needs no entry of its own, because the customer is outstanding.
         let is_outstanding = self.cohort().is_none() && self.window.stage != Stage::RunOut;
         let station = &mut self.stations.items[demand.station];
+        if let Some(filming) = &mut self.filming {
+            filming.asks(since, self.running.map(|it| it.slot), ticket, demand.station);
+            let change = if station.is_full() { Change::IsRejected } else { Change::Joins };
+            filming.sees(since, ticket, change);
+        }
         station.flow.arrivals += f64::from(is_counted);
         station.unanswered += 1;
         if station.is_full() {
@@ -394,6 +422,7 @@ impl Engine {
     /// Gives a free server to a request.
     fn grant(&mut self, ticket: usize) {
         let Ticket { demand, since, is_counted, .. } = self.tickets[ticket];
+        self.film(ticket, Change::Starts { server: None, work: demand.service });
         let station = &mut self.stations.items[demand.station];
         station.busy += 1;
         (station.unanswered, station.last_grant) = (0, self.now);
@@ -414,6 +443,7 @@ impl Engine {
     fn release(&mut self, ticket: usize, is_complete: bool) {
         let (Ticket { demand, since, is_counted, .. }, clock) =
             (self.tickets[ticket], self.clock());
+        self.film(ticket, if is_complete { Change::Finishes } else { Change::GivesUp });
         let station = &mut self.stations.items[demand.station];
         station.busy -= 1;
         station.flow.present.add(clock, -1.0);
@@ -435,6 +465,7 @@ impl Engine {
 
     fn renege(&mut self, ticket: usize, place: Place) {
         let (Ticket { demand, is_counted, .. }, clock) = (self.tickets[ticket], self.clock());
+        self.film(ticket, Change::GivesUp);
         let station = &mut self.stations.items[demand.station];
         station.queue.remove(&place);
         station.waiting.add(clock, -1.0);

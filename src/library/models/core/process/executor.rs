@@ -2,11 +2,13 @@
 
 use super::current::{Entered, Run};
 use super::engine::{Body, Engine, ProcessId};
+use super::filming::{self, Filming};
 use super::measures::{Measure, Named, Sample};
 use super::station::Station;
 use super::window::Stage;
 use crate::interrupt;
 use crate::number::short;
+use crate::recording::{Recording, Site, Tape};
 use crate::sim::Trials;
 use crate::watchdog::{ENDLESS, watched};
 use std::collections::BTreeMap;
@@ -14,6 +16,7 @@ use std::mem::replace;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::task::{Context, Waker};
 
+const PLACE: &str = "Simulation::run";
 /// The limit on the processes that are alive at once.
 const MOST_PROCESSES: usize = 250_000;
 /// The limit on the steps in a row that bring a replication no closer to its end.
@@ -30,7 +33,39 @@ pub(super) struct Replication {
 }
 
 pub(super) fn replication(trials: Trials, number: u64, model: &dyn Fn(Run)) -> Replication {
-    catch_unwind(AssertUnwindSafe(|| execute(trials, number, model))).unwrap_or_else(|payload| {
+    let entered = explained(Engine::new(trials, number), model);
+    entered.run.with(PLACE, |engine| {
+        check_end(engine);
+        results(engine)
+    })
+}
+
+/// Records replication 0 until the first arrival beyond `customers`, or until the model ends.
+#[track_caller]
+pub(super) fn recording(customers: usize, seed: u64, model: &dyn Fn(Run)) -> Recording {
+    let tape = Tape::new(filming::PLACE, customers);
+    let mut engine = Engine::new(Trials::new(2, customers).warmup(0).seed(seed), 0);
+    engine.filming = Some(Box::new(Filming::new(tape)));
+    let entered = explained(engine, model);
+    let (filming, sites, classes) = entered.run.with(PLACE, |engine| {
+        if !engine.has_filmed_enough() {
+            // A model may end with fewer customers than the picture has room for.
+            engine.window.trials.customers = engine.window.arrived;
+            check_end(engine);
+        }
+        let stations = engine.stations.names.iter().zip(&engine.stations.items);
+        let sites =
+            stations.map(|(name, it)| Site { room: it.room, ..Site::new(name, it.servers) });
+        let sites = sites.collect();
+        (engine.filming.take(), sites, engine.classes.names.clone())
+    });
+    let Some(filming) = filming else { unreachable!("an engine keeps its record") };
+    filming.finish(sites, &classes)
+}
+
+/// Runs a model, and explains a loop that never waits.
+fn explained(engine: Engine, model: &dyn Fn(Run)) -> Entered {
+    catch_unwind(AssertUnwindSafe(|| execute(engine, model))).unwrap_or_else(|payload| {
         assert!(
             payload.downcast_ref::<String>().is_none_or(|text| text != ENDLESS),
             "Simulation::run: a loop has gone on for millions of rounds without waiting, so it never \
@@ -40,9 +75,8 @@ pub(super) fn replication(trials: Trials, number: u64, model: &dyn Fn(Run)) -> R
     })
 }
 
-fn execute(trials: Trials, number: u64, model: &dyn Fn(Run)) -> Replication {
-    const PLACE: &str = "Simulation::run";
-    let entered = Entered::new(Engine::new(trials, number));
+fn execute(engine: Engine, model: &dyn Fn(Run)) -> Entered {
+    let entered = Entered::new(engine);
     let run = entered.run;
     watched(|| model(run));
     // The engine knows which process each event is for, so wakers are not needed.
@@ -54,10 +88,7 @@ fn execute(trials: Trials, number: u64, model: &dyn Fn(Run)) -> Replication {
         interrupt::tick();
         next = run.if_current(|engine| switch(engine, process, rest)).flatten();
     }
-    run.with(PLACE, |engine| {
-        check_end(engine);
-        results(engine)
-    })
+    entered
 }
 
 /// Suspends or ends the process that has run, and returns the next one.

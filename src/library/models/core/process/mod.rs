@@ -23,6 +23,7 @@
 mod current;
 mod engine;
 mod executor;
+mod filming;
 mod gauge;
 mod measures;
 mod resource;

@@ -2,7 +2,7 @@
 
 use super::current::Run;
 use super::engine::Body;
-use super::executor::{check_room, replication};
+use super::executor::{check_room, recording, replication};
 use super::gauge::Gauge;
 use super::measures::{Tally, TimeAverage};
 use super::resource::Resource;
@@ -10,6 +10,7 @@ use super::station::Station;
 use super::statistics::Statistics;
 use super::waits::{First, Phase, Process, TimeLimit, Wait};
 use crate::checks::{at_least, finite, not_negative, positive, several, time_limit};
+use crate::recording::Recording;
 use crate::sim::{Distribution, Trials, replicate};
 use crate::watchdog::Watch;
 use std::ops::Range;
@@ -68,6 +69,14 @@ impl Simulation {
         let _watch = Watch::begin();
         let one = |number| replication(trials, number, &|run| model(Self(run)));
         Statistics::of(replicate(trials.replications, one), trials.customers)
+    }
+
+    /// Replication 0 of this seed, recorded for a moving picture.
+    #[doc(hidden)]
+    #[track_caller]
+    pub fn recorded(customers: usize, seed: u64, model: &dyn Fn(Simulation)) -> Recording {
+        let _watch = Watch::begin();
+        recording(customers, seed, &|run| model(Self(run)))
     }
 
     /// Measures during `period` of simulated time, and ignores the numbers of customers in the
