@@ -35,6 +35,12 @@ fn a_parameter_from_papermill_acts_as_an_edit() {
 
 #[test]
 #[ignore = "for .ci/run"]
+fn the_picture_of_a_run_agrees_with_the_run_and_is_a_board() {
+    passes("test_run_picture.py");
+}
+
+#[test]
+#[ignore = "for .ci/run"]
 fn comms_carry_data_both_ways() {
     passes("test_comms.py");
 }

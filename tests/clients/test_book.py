@@ -170,7 +170,7 @@ class Course(Reader):
             page.get_by_text("Unfold all results and answers", exact=True).dispatch_event("click")
         self.assertEqual(page.evaluate(VISIBLE, hidden), hidden)
         # A figure's script replaces the sentence that its controls are missing.
-        expect(page.locator(".pillars-still:not(.pillars-whole-run *)")).to_have_count(0)
+        expect(page.locator(".pillars-still:not([data-film] *)")).to_have_count(0)
         page.evaluate("document.querySelectorAll('details').forEach(fold => fold.open = true)")
         self.assertEqual(page.evaluate(OVERFLOW), 0)
         prose = "[...document.querySelectorAll('article section > p')].map(it => it.textContent).join()"
@@ -204,13 +204,11 @@ class Course(Reader):
         page.get_by_role("slider").first.press("ArrowRight")
         expect(page.get_by_alt_text("N = 5 and W = 3")).to_be_visible()
         self.open("index.html").get_by_text("Step through the run").click()
-        stepper = page.locator(":target").locator("xpath=following::div[@class='pillars-stepper'][1]")
-        expect(stepper.locator("output")).to_contain_text("1 of")
-        expect(stepper).to_be_in_viewport()
-        before = stepper.locator("img").get_attribute("src")
-        stepper.get_by_title("one step on").click()
-        expect(stepper.locator("output")).to_contain_text("2 of")
-        self.assertNotEqual(stepper.locator("img").get_attribute("src"), before)
+        picture = page.locator(":target").locator("xpath=following::div[@class='pillars-motion'][1]")
+        expect(picture.locator(".place")).to_contain_text("step 0 of")
+        expect(picture).to_be_in_viewport()
+        picture.get_by_role("button", name="One step on").click()
+        expect(picture.locator(".picture")).to_have_attribute("data-step", "1")
 
     def test_figures_follow_the_dark_theme(self):
         figure = self.open("index.html").locator(".pillars-figure img")

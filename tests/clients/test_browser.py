@@ -1,5 +1,4 @@
 """JupyterLab in a browser, used as a student does: by menus, keys and the mouse. Figures are compared as pictures."""
-
 import io
 import os
 import pathlib
@@ -12,8 +11,6 @@ import time
 import unittest
 
 import nbformat
-from election import BROKEN, ELECTION, TWO_LEADERS
-from nbconvert import HTMLExporter
 from PIL import Image, ImageChops, ImageStat
 from playwright.sync_api import expect, sync_playwright
 
@@ -28,9 +25,7 @@ def browser():
     """The browser that PILLARS_BROWSER names, else one on PATH, else none."""
     if named := os.environ.get("PILLARS_BROWSER"):
         if not (program := shutil.which(named)):
-            raise FileNotFoundError(
-                f"PILLARS_BROWSER is {named!r}, which is no program: name Chromium or Chrome, or unset it"
-            )
+            raise FileNotFoundError(f"PILLARS_BROWSER is {named!r}, which is no program: name Chromium or Chrome, or unset it")
         return program
     return next(filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None)
 
@@ -56,7 +51,9 @@ def brightness(shot):
     return ImageStat.Stat(Image.open(io.BytesIO(shot)).convert("L")).mean[0]
 
 
-class Browser(unittest.TestCase):
+class Lab(unittest.TestCase):
+    """A JupyterLab, and a browser that opens its notebooks."""
+
     @classmethod
     def setUpClass(cls):
         program = browser()
@@ -75,15 +72,7 @@ class Browser(unittest.TestCase):
     @classmethod
     def serve(cls):
         """Starts JupyterLab for the folder `files`, with no settings but its own; its address and token."""
-        own = {
-            name: str(cls.folder / name)
-            for name in (
-                "JUPYTER_CONFIG_DIR",
-                "JUPYTER_RUNTIME_DIR",
-                "JUPYTERLAB_SETTINGS_DIR",
-                "JUPYTERLAB_WORKSPACES_DIR",
-            )
-        }
+        own = {name: str(cls.folder / name) for name in ("JUPYTER_CONFIG_DIR", "JUPYTER_RUNTIME_DIR", "JUPYTERLAB_SETTINGS_DIR", "JUPYTERLAB_WORKSPACES_DIR")}
         # A new user is asked about news, in front of the figures.
         news = cls.folder / "JUPYTERLAB_SETTINGS_DIR/@jupyterlab/apputils-extension/notification.jupyterlab-settings"
         news.parent.mkdir(parents=True)
@@ -92,19 +81,8 @@ class Browser(unittest.TestCase):
         log = cls.folder / "log"
         with log.open("w") as said:
             server = subprocess.Popen(
-                [
-                    sys.executable,
-                    "-m",
-                    "jupyterlab",
-                    "--no-browser",
-                    "--allow-root",
-                    "--port=0",
-                    f"--ServerApp.root_dir={cls.folder}/files",
-                ],
-                env={**os.environ, **own},
-                stdout=said,
-                stderr=said,
-            )
+                [sys.executable, "-m", "jupyterlab", "--no-browser", "--allow-root", "--port=0", f"--ServerApp.root_dir={cls.folder}/files"],
+                env={**os.environ, **own}, stdout=said, stderr=said)
         cls.addClassCleanup(server.wait)
         cls.addClassCleanup(server.terminate)
         deadline = time.monotonic() + PATIENCE
@@ -145,11 +123,7 @@ class Browser(unittest.TestCase):
         """A screenshot of each of the chapter's figures; none is broken or empty."""
         expect(self.figures).to_have_count(CHAPTER.read_text().count("<figure"))
         for figure in self.figures.all():
-            self.assertTrue(
-                figure.evaluate(
-                    "async image => { await image.decode(); return image.width > 300 && image.height > 100 }"
-                )
-            )
+            self.assertTrue(figure.evaluate("async image => { await image.decode(); return image.width > 300 && image.height > 100 }"))
         return [self.picture(figure) for figure in self.figures.all()]
 
     def picture(self, figure):
@@ -168,14 +142,14 @@ class Browser(unittest.TestCase):
         """A notebook of these cells in the folder."""
         kernelspec = {"name": "pillars", "display_name": "Rust (Pillars)", "language": "rust"}
         cells = [nbformat.v4.new_code_cell(code) for code in codes]
-        nbformat.write(
-            nbformat.v4.new_notebook(cells=cells, metadata={"kernelspec": kernelspec}), self.folder / "files" / name
-        )
+        nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata={"kernelspec": kernelspec}), self.folder / "files" / name)
 
     def save(self, name):
         with self.page.expect_response(lambda answer: answer.request.method == "PUT" and name in answer.url):
             self.choose("File", "Save Notebook")
 
+
+class Browser(Lab):
     def test_a_chapter_and_its_figures(self):
         shutil.copy(CHAPTER, self.folder / "files")
         self.open(CHAPTER.name)
@@ -202,10 +176,7 @@ class Browser(unittest.TestCase):
 
     def test_without_its_write_back_abd_has_a_counterexample(self):
         chapter = nbformat.read(CHAPTER.with_name("06-cap.ipynb"), 4)
-        chapter.cells += [
-            nbformat.v4.new_code_cell(code)
-            for code in ("let kept = register(2);", "kept.search().requests(2).run().holds()")
-        ]
+        chapter.cells += [nbformat.v4.new_code_cell(code) for code in ("let kept = register(2);", "kept.search().requests(2).run().holds()")]
         nbformat.write(chapter, self.folder / "files/06-cap.ipynb")
         (self.folder / "files/data").symlink_to(CHAPTER.with_name("data"))
         self.open("06-cap.ipynb")
@@ -277,15 +248,10 @@ class Browser(unittest.TestCase):
         expect(moved.locator(".jupyter-widgets")).to_contain_text(["load = 0.50", "The page was reloaded"])
         self.assertGreater(differing(before, self.picture(moved.locator(".jupyter-widgets figure img"))), SAME)
 
-    def test_sliders_and_steps_work_in_a_notebook_and_in_its_page_without_a_kernel(self):
-        self.write(
-            "explored.ipynb",
-            [
-                'explore(slider("servers", 1..=4, 1), |n| Chart::new("up").line("l", &[0.0, 1.0], &[0.0, f64::from(n)]).y_limits(0.0, 4.0));',
-                "let calm = Scenario::nodes(3).clients(1).think(1.0).until(10.0).settling(1.0);",
-                'Stepper::new("One proposer", "ms", &calm.trace(Paxos::new, 0).1)',
-            ],
-        )
+    def test_sliders_work_in_a_notebook_and_in_its_page_without_a_kernel(self):
+        self.write("explored.ipynb", [
+            'explore(slider("servers", 1..=4, 1), |n| Chart::new("up").line("l", &[0.0, 1.0], &[0.0, f64::from(n)]).y_limits(0.0, 4.0));',
+        ])
         self.open("explored.ipynb")
         self.run_all()
         self.explores(self.page)
@@ -303,8 +269,20 @@ class Browser(unittest.TestCase):
         self.addCleanup(still.close)
         page = still.new_page()
         page.goto(notebook.with_suffix(".html").as_uri())
-        expect(page.locator("figure img")).to_have_count(2)
+        expect(page.locator("figure img")).to_have_count(1)
         expect(page.locator("input, button, select")).to_have_count(0)
+
+    def explores(self, page):
+        """Moves the slider to its second position of four."""
+        chart = page.locator("figure img")
+        before = self.picture(chart)
+        slider = page.get_by_role("slider", name="servers")
+        size = slider.bounding_box()
+        slider.click(position={"x": 8 + (size["width"] - 16) / 3, "y": size["height"] / 2})
+        for key, position in [("ArrowRight", "3"), ("ArrowLeft", "2")]:
+            page.keyboard.press(key)
+            expect(page.locator("label output")).to_have_text(position)
+        self.assertGreater(differing(before, self.picture(chart)), SAME)
 
     def test_controls_show_dollar_signs_as_typed_and_speak_their_values(self):
         controls = '(slider("from $1 to $5", 100..=900, 100).at(300), choice("plan", ["$1 to $2", "free"]))'
@@ -322,92 +300,6 @@ class Browser(unittest.TestCase):
         expect(moved.locator(".widget-label").first).to_have_text("from $1 to $5")
         expect(moved).to_contain_text("from $1 to $5 = 300, plan = $1 to $2")
         expect(self.page.locator("mjx-container")).to_have_count(1)
-
-    def explores(self, page):
-        """Moves the slider to its second position of four, and goes one step on."""
-        chart, run = page.locator("figure img").all()
-        before = self.picture(chart)
-        slider = page.get_by_role("slider", name="servers")
-        size = slider.bounding_box()
-        slider.click(position={"x": 8 + (size["width"] - 16) / 3, "y": size["height"] / 2})
-        for key, position in [("ArrowRight", "3"), ("ArrowLeft", "2")]:
-            page.keyboard.press(key)
-            expect(page.locator("label output")).to_have_text(position)
-        self.assertGreater(differing(before, self.picture(chart)), SAME)
-        before = self.picture(run)
-        page.get_by_title("one step on").click()
-        expect(page.get_by_text(re.compile("^2 of"))).to_be_visible()
-        self.assertGreater(differing(before, self.picture(run)), SAME)
-
-    def test_the_adversary_elects_two_leaders(self):
-        self.write("played.ipynb", [ELECTION, "system.play();", "1"])
-        self.open("played.ipynb")
-        self.run_all()
-        board = self.page.locator(".pillars-play-board")
-        status = board.locator(".pillars-play-status")
-
-        def take(number, line):
-            board.get_by_title(line, exact=True).click()
-            expect(status).to_contain_text(f"After step {number}: {line}.")
-
-        # The second half of a double click may find another button under the mouse. Here its moment lasts.
-        board.get_by_title(TWO_LEADERS[0]).hover()
-        paused = self.page.add_style_tag(content=".pillars-play-shield div { animation-play-state: paused !important }")
-        take(1, TWO_LEADERS[0])
-        expect(board.get_by_title(TWO_LEADERS[1])).to_be_visible()
-        board.get_by_title("node 1 crashes").click(force=True)
-        paused.evaluate("style => style.remove()")
-        for number, line in enumerate(TWO_LEADERS[1:], 2):
-            take(number, line)
-        expect(status).to_contain_text(BROKEN)
-        expect(board.locator(".pillars-play-state").filter(has_text="leads: true")).to_have_count(2)
-        expect(board.locator("mark")).to_have_text(["leader of term 1", "true"])
-
-        # In another branch the second vote is lost. The first branch is still there.
-        board.get_by_role("button", name="Undo").click()
-        take(10, "node 2 misses from node 1: Vote(1)")
-        expect(status).to_contain_text("No promise is broken")
-        board.get_by_role("combobox").select_option(index=0)
-        expect(status).to_contain_text(BROKEN)
-        board.locator(".noUi-target").click(position={"x": 1, "y": 2})
-        expect(status).to_contain_text(f"Redo takes step 1: {TWO_LEADERS[0]}")
-        board.get_by_role("combobox").select_option(index=1)
-        expect(status).to_contain_text("After step 10: node 2 misses")
-        board.get_by_role("combobox").select_option(index=0)
-        expect(status).to_contain_text(BROKEN)
-
-        board.get_by_text("This run as a test").click()
-        board.locator("pre").click()
-        self.page.keyboard.press("ControlOrMeta+c")
-        self.cells.last.locator(".cm-content").click()
-        for key in ("ControlOrMeta+a", "ControlOrMeta+v", "ControlOrMeta+Enter"):
-            self.page.keyboard.press(key)
-        expect(self.cells.last.locator(".jp-OutputArea")).to_contain_text(
-            "claim failed: This schedule keeps the promise"
-        )
-        expect(self.cells.last.locator(".jp-OutputArea")).to_contain_text(BROKEN)
-
-        self.save("played.ipynb")
-        notebook = nbformat.read(self.folder / "files/played.ipynb", 4)
-        notebook.cells = notebook.cells[1:2]
-        self.assertIn(f" 10. {TWO_LEADERS[-1]}", notebook.cells[0].outputs[-1].data["text/plain"])
-        still = self.browser.new_context(java_script_enabled=False, offline=True)
-        self.addCleanup(still.close)
-        page = still.new_page()
-        page.set_content(HTMLExporter().from_notebook_node(notebook)[0])
-        expect(page.get_by_text(BROKEN)).to_be_visible()
-        expect(page.locator("ol li")).to_have_text(TWO_LEADERS)
-        expect(page.locator("figure img")).to_be_visible()
-        page.get_by_text("The nodes after step 10").click()
-        expect(page.get_by_text("leads: true").filter(visible=True)).to_have_count(2)
-
-        # A page that is loaded anew has lost its hold on the recorded run, and gets another on the board.
-        self.page.reload()
-        expect(self.page.locator("#jp-main-statusbar")).to_contain_text("Rust (Pillars) | Idle")
-        board.get_by_role("button", name="Undo").click()
-        take(10, "node 0 crashes")
-        expect(board).to_contain_text("The page was reloaded")
-        expect(board.locator("ol li").last).to_have_text("node 0 crashes")
 
     def test_an_endless_loop_and_a_name_to_complete(self):
         codes = ["let kept = 41;", 'println!("begun"); loop { std::hint::black_box(()); }', "kept + 1", ""]

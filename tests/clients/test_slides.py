@@ -24,7 +24,6 @@ NOTEBOOKS = Path(__file__).parents[2] / "notebooks"
 CHAPTERS = sorted(NOTEBOOKS.glob("*.ipynb"))
 sys.path.insert(0, str(NOTEBOOKS.with_name("wheel")))
 from pillars_kernel.lectures.drawings import BROWSERS
-from pillars_kernel.lectures.steppers import listed_steps
 
 STEPS = [f"    let step_{number} = {'1 + ' * 16}1;" for number in range(11)]
 ALGORITHM = [line for number in range(5) for line in (f"fn part_{number}() {{", *STEPS, "}", "")]
@@ -37,7 +36,7 @@ WHOLE = "html, figure, .jp-InputArea, .jp-InputArea-editor"  # what must not be 
 def stepper() -> Any:
     outputs = (out for path in CHAPTERS for cell in nbformat.read(path, 4).cells for out in cell.get("outputs", []))
     pages = ((out, out.get("data", {}).get("text/html", "")) for out in outputs)
-    return next(out for out, html in pages if "pillars-run" not in html and listed_steps(html))
+    return next(out for out, html in pages if "<pillars-run-" in html and html.count('<div class="pillars-') == 1)
 
 
 def code(source: str, tags: str, *outputs: Any) -> Any:
@@ -120,11 +119,11 @@ class Lecture(unittest.TestCase):
     def test_keys_advance_after_a_click_on_a_control(self) -> None:
         page = self.shown(self.slides)
         at = page.evaluate("Reveal.getIndices(document.querySelector('.player').closest('section'))")
-        for control in ("input[title=step]", "button[title='one step on']"):
+        for control in ("input[aria-label=Step]", "button[aria-label='One step on']", ".card"):
             for key in ("Space", "PageDown", "ArrowRight"):
                 with self.subTest(control=control, key=key):
                     page.evaluate("at => Reveal.slide(at.h, at.v)", at)
-                    page.click(control)
+                    page.locator(control).first.click()
                     page.keyboard.press(key)
                     self.assertEqual(page.evaluate("Reveal.getIndices().v"), at["v"] + 1)
 
@@ -134,20 +133,19 @@ class Lecture(unittest.TestCase):
         page = self.shown(self.exported(notebook, "chosen.slides.html", "--to=slides"))
         self.assertEqual(page.evaluate("Reveal.getTotalSlides()"), 2)
 
-    def test_a_page_fits_a_phone_and_prints_all_steps(self) -> None:
+    def test_a_page_fits_a_phone_and_prints_a_still(self) -> None:
         page = self.browser.new_page(viewport={"width": 390, "height": 800})
         self.addCleanup(page.close)
         page.goto(self.exported(lecture(), "page.html", "--to=html").as_uri())
-        page.wait_for_selector("input[title=step]")
-        steps = int(page.get_attribute("input[title=step]", "max") or 0) + 1
+        page.wait_for_selector(".picture.narrow")
         cut = "all => all.filter(it => it.scrollWidth > it.clientWidth + 1).map(it => it.className)"
         self.assertEqual(page.locator(WHOLE).evaluate_all(cut), [])
-        self.assertEqual(page.locator(".pillars-whole-run:visible").count(), 0)
+        self.assertEqual(page.locator("figure:visible").count(), 0)
         page.set_viewport_size({"width": 780, "height": 1000})
         page.emulate_media(media="print")
         self.assertEqual(page.locator(WHOLE).evaluate_all(cut), [])
         self.assertEqual(page.locator("figure:visible").count(), 1)
-        self.assertEqual(page.locator(".pillars-whole-run li:visible").count(), steps)
+        self.assertEqual(page.locator(".picture:visible").count(), 0)
 
     def test_dollar_signs_in_controls_are_no_formulas(self) -> None:
         script = (NOTEBOOKS.with_name("src") / "library/pillars/display/player.js").read_text()
@@ -164,10 +162,9 @@ class Lecture(unittest.TestCase):
         self.assertEqual(page.locator("mjx-container").count(), 1)
         self.assertEqual(page.locator("label output").inner_text().strip(), "$1 to $2")
 
-    def test_latex_has_the_steps_and_no_claims(self) -> None:
+    def test_latex_has_the_still_and_no_claims(self) -> None:
         article = self.exported(lecture(), "paper.tex", "--to=latex").read_text()
-        steps = listed_steps(stepper().data["text/html"]).count("<li>")
-        self.assertEqual(article.partition("\\begin{document}")[2].count("\\item"), len(ITEMS) + steps)
+        self.assertEqual(article.partition("\\begin{document}")[2].count("\\adjustimage"), 1)
         self.assertNotIn("Said twice.", article)
 
     def test_latex_has_drawings_that_exist_only_as_svg(self) -> None:

@@ -138,8 +138,7 @@ class Lectures(unittest.TestCase):
                     page = (self.folder / chapter.stem).with_suffix(".slides.html" if kind == "slides" else ".html").read_text()
                     fetched = Fetched(page)
                     self.assertEqual([source for source in fetched.sources if not source.startswith("data:")], [])
-                    # A step-through diagram has a second figure, for paper.
-                    self.assertEqual(fetched.figures - page.count('<div class="pillars-whole-run">'), self.figures[chapter.stem])
+                    self.assertEqual(fetched.figures, self.figures[chapter.stem])
                     source = chapter.read_text()
                     self.assertEqual("MathJax.startup" in page, "$" in source)
                     self.assertEqual("mermaid.run" in page, "mermaid" in source)

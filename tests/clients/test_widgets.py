@@ -1,10 +1,12 @@
 """Sliders, as ipywidgets' front end opens and moves them, and what is left of them in a saved notebook."""
+import json
 import os
 import statistics
 import sys
 import tempfile
 import time
 import unittest
+from html import unescape
 
 import nbformat
 from election import BROKEN, ELECTION, TWO_LEADERS
@@ -212,25 +214,30 @@ class Adversary(OneKernel):
                 text = content["data"]["text/plain"]
         return text
 
-    def button(self, tooltip):
-        return [comm for comm, state in self.models.items() if state.get("tooltip") == tooltip][-1]
+    def latest(self, part):
+        """The comm of a part of the latest board."""
+        return [comm for comm, state in self.models.items() if state.get("_dom_classes") == [f"pillars-play-{part}"]][-1]
 
-    def click(self, comm):
-        return self.follow(self.until_idle(self.send("comm_msg", comm_id=comm, data={"method": "custom", "content": {"event": "click"}})))
+    def offer(self, line):
+        """The move that the picture writes for a step."""
+        news = json.loads(unescape(self.models[self.latest("news")]["value"].split('"')[1]))
+        return {"turn": news["turn"], "take": [offer["line"] for offer in news["offers"]].index(line)}
+
+    def click(self, move):
+        data = {"method": "update", "state": {"value": json.dumps(move)}}
+        return self.follow(self.until_idle(self.send("comm_msg", comm_id=self.latest("move"), data=data)))
 
     def test_clicks_take_their_step_once_and_leave_no_widgets_behind(self):
         self.assertEqual(self.follow(self.run_cell("system.play();")), "✓ No promise is broken.")
         before = len(self.models)
-        crash = self.button("node 1 crashes")
+        crash = self.offer("node 1 crashes")
         for line in TWO_LEADERS:
-            button = self.button(line)
-            self.assertTrue((run := self.click(button)).endswith(line))
-            self.assertIsNone(self.click(button))
+            move = self.offer(line)
+            self.assertTrue((run := self.click(move)).endswith(line))
+            self.assertIsNone(self.click(move))
         self.assertIn(BROKEN, run)
         self.assertIsNone(self.click(crash))
-        for _ in TWO_LEADERS:
-            run = self.click(self.button("Go one step back"))
-        self.assertEqual((run, len(self.models)), ("✓ No promise is broken.", before))
+        self.assertEqual((self.click({"step": 0}), len(self.models)), ("✓ No promise is broken.", before))
         self.assertEqual(self.client.comm_info(reply=True, timeout=60)["content"]["comms"].keys(), self.models.keys())
 
     def test_old_boards_are_closed_and_a_crash_ends_the_others(self):
@@ -238,15 +245,16 @@ class Adversary(OneKernel):
         self.assertEqual(sum(state["_model_name"] == "AccordionModel" for state in self.models.values()), 12)
         self.assertEqual(self.run_cell("std::process::abort();")[-1]["content"]["ename"], "Crashed")
         self.assertEqual(self.client.comm_info(reply=True, timeout=60)["content"]["comms"], {})
-        self.assertIsNone(self.click(button := self.button(TWO_LEADERS[0])))
-        self.assertNotIn(button, self.models)
+        moves = self.latest("move")
+        self.assertIsNone(self.click(self.offer(TWO_LEADERS[0])))
+        self.assertNotIn(moves, self.models)
         self.models.clear()
 
     def test_a_promise_that_panics_leaves_the_game_as_it_was(self):
         self.follow(self.run_cell("""system.clone().invariant("up", |nodes| nodes.get::<Voter>(0).expect("<down>").term < 9).play();"""))
-        self.assertIsNone(self.click(self.button("node 0 crashes")))
+        self.assertIsNone(self.click(self.offer("node 0 crashes")))
         self.assertTrue(any("Panic: &lt;down&gt;" in str(state.get("value")) for state in self.models.values()))
-        self.assertEqual(self.click(self.button("node 1 crashes")), "✓ No promise is broken.\n  1. node 1 crashes")
+        self.assertEqual(self.click(self.offer("node 1 crashes")), "✓ No promise is broken.\n  1. node 1 crashes")
 
     def test_where_nobody_looks_on_there_is_the_starting_run(self):
         code = """system.model_check().play(); system.model_check().play();

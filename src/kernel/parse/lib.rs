@@ -159,7 +159,8 @@ pub fn split_with<W: Into<Option<bool>>>(code: &str, writes_items: &dyn Fn(&str)
                 if has_attribute(&item, TEST) || has_attribute(&item, FOR_TESTS) {
                     split.tests.extend(text.for_tests(&item));
                 }
-                if !has_attribute(&item, FOR_TESTS) && !declares_plotters(&item) {
+                if !has_attribute(&item, FOR_TESTS) && !declares_own_plotters(&item, body.syntax())
+                {
                     text.describe(&item, &mut split.items);
                     if let ast::Item::ExternCrate(item) = &item {
                         split.extern_crates.extend(item.name_ref().map(|name| name.to_string()));
@@ -448,11 +449,14 @@ fn has_code(file: &SyntaxNode, range: TextRange, out: &[TextRange]) -> bool {
     code.any(|at| range.contains_range(at) && !out.iter().any(|out| out.contains_range(at)))
 }
 
-/// Whether an item is `extern crate plotters;`, with which plotters' examples begin. It is left out, because cells have
-/// that name already: from the library, or from `:dep`.
-fn declares_plotters(item: &ast::Item) -> bool {
+/// Whether an item is the `extern crate plotters;` of a cell that uses `evcxr_figure`, as plotters' examples do. It is
+/// left out, because it would fetch a copy without that function. The library and `:dep` give cells the name anyway.
+fn declares_own_plotters(item: &ast::Item, cell: &SyntaxNode) -> bool {
     let ast::Item::ExternCrate(item) = item else { return false };
-    item.rename().is_none() && item.name_ref().is_some_and(|name| name.text() == "plotters")
+    let mut names = cell.descendants().filter_map(ast::NameRef::cast);
+    item.rename().is_none()
+        && item.name_ref().is_some_and(|name| name.text() == "plotters")
+        && names.any(|name| name.text() == "evcxr_figure")
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ type Outcome = Result<(), Box<dyn std::error::Error>>;
 
 #[test]
 fn readers_draw_with_plotters_too() -> Outcome {
-    use plotters::prelude::*;
+    use crate::plotters::prelude::*;
     let mut svg = String::new();
     {
         let area = SVGBackend::with_string(&mut svg, (300, 200)).into_drawing_area();

@@ -142,7 +142,7 @@ fn draw<B: plotters::prelude::DrawingBackend>(backend: B) -> Result<(), Box<dyn 
 where
     B::ErrorType: 'static,
 {
-    use plotters::prelude::*;
+    use crate::plotters::prelude::*;
     let root = backend.into_drawing_area();
     root.fill(&WHITE)?;
     let halves = root.split_evenly((1, 2));

@@ -1,5 +1,6 @@
 //! The formats of a figure: HTML, PNG for print, and a line of text.
 
+use super::compact;
 use super::tips::{self, Tip};
 use crate::display::Bundle;
 use crate::text::{content, escape, printable, with_collapsed_hint};
@@ -43,6 +44,10 @@ pub trait Picture {
         Self: Sized,
     {
         None
+    }
+    /// Whether it is the still of a moving picture, whose files are made small. Its colours must be few and flat.
+    fn is_still(&self) -> bool {
+        false
     }
     /// Draws the figure on an area of its size, and returns the tooltips of its values.
     fn draw<DB: Canvas>(&self, area: &DrawingArea<DB, Shift>) -> Result<Vec<Tip>, Failure<DB>>;
@@ -162,7 +167,7 @@ fn drawn(picture: &impl Picture) -> (String, Vec<Tip>) {
     let tips = done(picture.draw(&area));
     done(area.present());
     drop(area);
-    (svg, tips)
+    (if picture.is_still() { compact::svg(&svg) } else { svg }, tips)
 }
 
 /// The figure as PNG; the same bytes every time.
@@ -178,6 +183,14 @@ pub fn png(picture: &impl Picture) -> Vec<u8> {
     encoder.set_color(png::ColorType::Rgb);
     encoder.set_depth(png::BitDepth::Eight);
     encoder.set_compression(png::Compression::Balanced);
+    if picture.is_still() {
+        let palette;
+        (palette, pixels) = compact::indexed(&pixels);
+        encoder.set_color(png::ColorType::Indexed);
+        encoder.set_palette(palette);
+        encoder.set_compression(png::Compression::High);
+        encoder.set_filter(png::Filter::NoFilter);
+    }
     let written = encoder.write_header().and_then(|mut writer| {
         writer.write_image_data(&pixels)?;
         writer.finish()

@@ -1,9 +1,9 @@
-//! Saves figures as SVG or PNG files.
+//! Saves figures as SVG or PNG files, and moving pictures also as pages.
 
 use super::figure::{self, Picture};
 use super::heat::Grid;
-use super::{Chart, Diagram, HeatMap, Panels, SpaceTimeDiagram, Stepper, Timeline};
-use crate::display::Rich;
+use super::{Chart, Diagram, HeatMap, Panels, SpaceTimeDiagram, Timeline};
+use crate::display::{Rich, motion, player};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use std::path::Path;
 
@@ -41,9 +41,6 @@ saved! {
     HeatMap: |map, path| save(&Grid::new(map), path);
     Panels: |panels, path| save(&panels.sheet(), path);
     SpaceTimeDiagram: |diagram, path| save_as_printed(diagram, path);
-    /// The file has what print shows: the space-time diagram of the run, or the first step if the
-    /// run is too long for one.
-    Stepper: |stepper, path| save_as_printed(stepper, path);
     Timeline: |timeline, path| save(timeline, path);
 }
 
@@ -55,6 +52,21 @@ pub(crate) fn save(picture: &impl Picture, path: &Path) -> Result<(), String> {
         Format::Svg => write(path, figure::svg(picture).as_bytes()),
         Format::Png => write(path, &figure::png(picture)),
     }
+}
+
+/// Saves a moving picture as a page that plays, or its still as SVG or PNG.
+pub(crate) fn save_moving(picture: &dyn Rich, title: &str, path: &Path) -> Result<(), String> {
+    if path.extension().is_some_and(|it| it.eq_ignore_ascii_case("html")) {
+        let html = player::page(&figure::on_screen(|| picture.bundle()));
+        return write(path, motion::page(title, &html).as_bytes());
+    }
+    Format::of(path).map_err(|_| {
+        format!(
+            "{}: a moving picture can be saved as .html, .svg or .png; change the extension",
+            path.display()
+        )
+    })?;
+    save_as_printed(picture, path)
 }
 
 /// Saves the picture of an output, for a value that chooses and checks its picture when it is shown.

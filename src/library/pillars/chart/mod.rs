@@ -4,6 +4,7 @@
 mod bins;
 mod caption;
 mod checks;
+mod compact;
 mod diagram;
 mod draw;
 pub(crate) mod figure;
@@ -19,6 +20,7 @@ mod panels;
 mod pen;
 mod placing;
 mod plot;
+pub mod plotters;
 mod scale;
 mod series;
 mod shapes;
@@ -33,15 +35,14 @@ mod words;
 
 use crate::display::{Bundle, Rich};
 use crate::tools::sim::Estimate;
-use plotters::coord::Shift;
-use plotters::prelude::DrawingArea;
+use ::plotters::coord::Shift;
+use ::plotters::prelude::DrawingArea;
 use std::sync::Arc;
 
 pub use diagram::Diagram;
 pub use heat::{HeatMap, Square};
 pub use panels::Panels;
 pub(crate) use pen::prepare_font;
-pub use plotters;
 pub use spacetime::SpaceTimeDiagram;
 pub use stepper::{Recorded, Stepper};
 pub use timeline::{Mark, Timeline};

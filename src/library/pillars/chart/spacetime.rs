@@ -203,14 +203,6 @@ impl SpaceTimeDiagram {
         kinds.iter().position(|kind| *kind == label).unwrap_or(0)
     }
 
-    /// Whether the diagram is small enough to be readable.
-    pub(super) fn is_drawable(&self) -> bool {
-        let SpaceTime { processes, messages, events, .. } = &self.drawn;
-        processes.len() <= MOST_LANES
-            && messages.len() <= MOST_MESSAGES
-            && events.len() <= MOST_EVENTS
-    }
-
     /// # Panics
     /// If there are too many processes, messages or events.
     fn check_size(&self) {

@@ -15,7 +15,7 @@ use pillars_models::tools::fuzz::{Mistake, ReplicaCheck};
 use std::ops::Range;
 use words::{VERDICT, banner, marked};
 
-pub(crate) use page::{film, verdict};
+pub(crate) use page::verdict;
 
 /// The output below a board, which a saved notebook keeps. The board's style hides it.
 pub(crate) fn record(run: &Replay) -> Bundle {

@@ -2,7 +2,7 @@
 
 use super::words::{banner, folded, marked, note};
 use crate::chart::figure;
-use crate::chart::stepper::{Film, MOST, PROJECTOR, Recorded as _, Step, Stepper, Still};
+use crate::chart::stepper::{Film, PROJECTOR, Recorded as _, Step, Stepper, Still};
 use crate::display::{Bundle, player};
 use crate::text::{content, counted, cut, with_collapsed_hint};
 use pillars_models::tools::actor::Replay;
@@ -38,15 +38,6 @@ pub(crate) fn verdict(run: &Replay) -> String {
         None => run.verdict(),
     };
     banner(outcome(run), &words)
-}
-
-/// The film of a run's picture, in which the causes of a failure are marked.
-pub(crate) fn film(run: &Replay, picture: Stepper) -> Film {
-    let mut film = picture.film();
-    if run.broken().is_some() {
-        film.blame(run.is_endless().then(|| run.cycle().map_or(0, |steps| steps.len())));
-    }
-    film
 }
 
 impl Page {
@@ -87,7 +78,7 @@ impl Page {
 
     /// Adds the picture of a run at its end, the causes of its failure, and its steps.
     pub fn run(&mut self, run: &Replay) {
-        let film = film(run, run.stepper().ending(MOST));
+        let film = run.stepper().at_end().film();
         let picture = self.picture(&film);
         self.html += &(picture + &causes(&film));
         self.steps(run);
@@ -98,7 +89,7 @@ impl Page {
         if mistake.run.processes.is_empty() {
             return;
         }
-        let mut film = Stepper::new("", "ms", &mistake.run).logs(&mistake.logs).ending(MOST).film();
+        let mut film = Stepper::new("", "ms", &mistake.run).logs(&mistake.logs).at_end().film();
         // The fuzzer has left out messages, so only a run that ends in its violation can be followed back.
         if film.steps.last().is_some_and(|it| it.told.is_alarm) {
             film.blame(None);

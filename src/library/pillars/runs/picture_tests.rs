@@ -1,13 +1,12 @@
 //! The films of runs, compared with the runs.
 
-use super::film;
 use super::tests::{TWO_LEADERS, election, loners};
 use crate::chart::Recorded as _;
 use crate::chart::stepper::{Film, MOST};
 use crate::prelude::*;
 
 fn at_end(run: &Replay) -> Film {
-    film(run, run.stepper().at_end())
+    run.stepper().at_end().film()
 }
 
 fn sentences(film: &Film) -> Vec<&str> {
@@ -201,6 +200,9 @@ fn the_data_of_a_diagram_makes_a_film_too() {
         "Ann misses “done” from Bob.",
     ];
     assert_eq!((sentences(&film), film.steps[3].clock.as_str()), (told.to_vec(), "4.5"));
+    // An event without words is no step.
+    let quiet = SpaceTime::of(&["Ann"]).event(0, 1.0, "").event(0, 8.0, "").event(0, 9.0, "waits");
+    assert_eq!(sentences(&Stepper::new("", "ms", &quiet).film()), ["Ann changes to “waits”."]);
     assert!(Stepper::new("", "ms", &SpaceTime::default()).bundle().has("image/png"));
 }
 

@@ -1,6 +1,6 @@
 //! The transcript of a run: each step with what it has changed, done and printed.
 
-use super::page::{film, outcome, verdict};
+use super::page::{outcome, verdict};
 use super::told::{Told, ToldRun, heading};
 use super::words::{folded, marked};
 use crate::chart::figure;
@@ -88,7 +88,7 @@ impl Transcript {
 
     /// The picture has at most this many steps, and the list has all.
     fn html_of(&self, most: usize) -> String {
-        let film = film(&self.0.run, self.0.run.stepper().ending(most));
+        let film = self.0.run.stepper().ending(most).film();
         let mut shown = film.json();
         shown["showsFields"] = true.into();
         let line = |text: &str, indent: usize| {

@@ -161,7 +161,13 @@ impl Compiled<'_> {
             let making = Making { name: state_name(unit), binder: id.clone(), ..Making::default() };
             notebook.values.insert(making.name.clone(), Arc::new(making));
         }
-        let line = notebook.stale_line(id, &reached, &before.variables);
+        // A definition that needs one of a deleted cell would not compile after a restart, even if nothing calls it yet.
+        let mut written = Mentioned::default();
+        let units = definitions.units().filter(|it| self.units.contains(&it.unit.digest));
+        units.for_each(|it| written.add(it.unit));
+        let needed = definitions.reach(written).into_iter().filter(|it| notebook.is_orphan(it));
+        let named: Vec<Reached> = reached.iter().copied().chain(needed).collect();
+        let line = notebook.stale_line(id, &named, &before.variables);
         let mut ending = Ending { id: Some(id.clone()), number: self.number, ..Ending::default() };
         for (name, slice) in &slices {
             let making = Making {

@@ -53,6 +53,11 @@ impl Notebook {
         cells.into_iter().filter(|id| self.is_gone(id)).filter_map(|id| self.index(id)).collect()
     }
 
+    /// Whether a unit is there only because its cell may come back.
+    pub(super) fn is_orphan(&self, unit: &Reached) -> bool {
+        unit.kept_for.is_none() && !self.gone(self.retired.get(&unit.unit.digest)).is_empty()
+    }
+
     /// The cells that seem to be gone, and from whose text a value was made.
     fn gone_behind(&self, name: &str) -> BTreeSet<usize> {
         self.gone(self.outdated(name).into_iter().filter_map(|(_, cell)| cell))

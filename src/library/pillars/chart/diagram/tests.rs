@@ -70,29 +70,6 @@ fn a_loop_begins_again() {
     let told = words(&Diagram::cycle("A storm", &["late", "again", "more"]));
     assert_eq!(told, "A storm. A loop: late, then again, then more, and again from the beginning.");
 }
-
-#[test]
-fn every_step_says_what_happens() {
-    let run = SpaceTime::of(&["Ann", "Ben"]).message(0, 1, 0.0..2.0, "hello").event(1, 8.0, "");
-    let bundle = Stepper::new("A greeting", "ms", &run.event(0, 9.0, "waits")).bundle();
-    assert_eq!(bundle.steps().len(), 3);
-    assert!(bundle.steps().iter().all(|step| !step.contains("ms: .")));
-}
-
-#[test]
-fn a_run_can_be_gone_through_step_by_step() {
-    let calm = Scenario::nodes(3).clients(1).think(1.0).until(10.0).settling(1.0);
-    let (_, run) = calm.latency(Distribution::deterministic(2.0)).trace(Paxos::new, 0);
-    let bundle = Stepper::new("One proposer", "ms", &run).bundle();
-    let steps = bundle.steps();
-    assert!(steps.len() >= 4, "{}", steps.len());
-    assert!(
-        steps.iter().any(|step| step.contains("node 1 and node 2 get “prepare 1.0” from node 0"))
-    );
-    // The fallback without scripts is a space-time diagram of the whole run.
-    assert!(bundle.text("text/plain").unwrap().starts_with("Space-time diagram: One proposer."));
-}
-
 #[test]
 fn a_relation_tells_what_belongs_to_each_item_on_the_right() {
     let told = words(&Diagram::relation("Needs", &[("b", "x"), ("a", "y"), ("a", "x")]));

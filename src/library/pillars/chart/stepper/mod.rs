@@ -10,13 +10,14 @@ mod states;
 mod steps;
 mod still;
 
-use super::figure;
+use super::{figure, files};
 use crate::display::motion::Projector;
 use crate::display::{Bundle, Rich};
 use pillars_models::tools::actor::Replay;
 use pillars_models::tools::cluster::{LogChange, Outcome, Recording, SpaceTime};
 use pillars_models::tools::consistency::Specification;
 use std::ops::Range;
+use std::path::Path;
 use std::sync::Arc;
 
 pub(crate) use film::{Film, Step};
@@ -144,9 +145,18 @@ impl Stepper {
         self
     }
 
-    /// Opens the picture at its last step. A run that is too long then loses its beginning.
+    /// Opens the picture at its last step, as that of a counterexample does. A run that is too long then
+    /// loses its beginning.
     pub fn at_end(self) -> Self {
         self.ending(MOST)
+    }
+
+    /// Writes the picture to a file: `.html` is a page that plays, and `.svg` and `.png` are its still.
+    ///
+    /// # Errors
+    /// If the file has another extension, or cannot be written.
+    pub fn save(&self, path: impl AsRef<Path>) -> Result<(), String> {
+        files::save_moving(self, &self.title, path.as_ref())
     }
 
     /// Makes the picture one of the end of the run, with at most this many steps.
@@ -187,11 +197,10 @@ impl Stepper {
         };
         let mut film = Film::of(self, &recording);
         film.leaves_out_later(numbers.end - 1 - last, self.most);
+        if run.broken().is_some() && self.is_about_end && last == steps {
+            film.blame(run.is_endless().then(|| run.cycle().map_or(0, |steps| steps.len())));
+        }
         film
-    }
-
-    pub(crate) fn still(&self) -> Still {
-        Still::of(&self.film())
     }
 }
 

@@ -245,6 +245,10 @@ impl Picture for Still {
         Some(self.caption.clone())
     }
 
+    fn is_still(&self) -> bool {
+        true
+    }
+
     fn draw<DB: Canvas>(&self, area: &DrawingArea<DB, Shift>) -> Result<Vec<Tip>, Failure<DB>> {
         self.sketch.draw(area)?;
         Ok(vec![])

@@ -72,6 +72,8 @@ export class Controls {
     this.title.textContent = scene.title;
     set(this.element, { "aria-label": scene.title || "Moving picture" });
     this.scrubber.max = String(scene.last);
+    // The scrubber must keep its length while the text beside it changes.
+    this.place.style.minWidth = `${0.9 * scene.place(scene.last).length}ch`;
     if (scene.element.parentNode !== this.body) this.body.replaceChildren(scene.element);
     [this.position, this.target] = [from, step];
     this.resize(this.width);

@@ -2,8 +2,7 @@
 //! `chart/stepper/screen/board.js` describes the form.
 
 use super::game::Game;
-use crate::chart::stepper::{Film, MOST, Recorded as _};
-use crate::runs::film;
+use crate::chart::stepper::{Film, Recorded as _};
 use crate::text::{counted, cut, printable};
 use pillars_models::tools::actor::{NextStep, NodeView, StepKind};
 use serde_json::{Value, json};
@@ -15,7 +14,7 @@ const TOOLTIP: usize = 1000;
 /// `turn` counts the moves, and `version` those after which the picture goes to the game's place.
 pub fn news(game: &Game, turn: usize, version: usize) -> Value {
     let branch = &game.branches[game.branch];
-    let film = film(branch, branch.stepper().ending(MOST).with_node(game.chosen));
+    let film = branch.stepper().at_end().with_node(game.chosen).film();
     let at = film.steps.iter().rposition(|it| it.time <= game.at() as f64).unwrap_or(0);
     let nodes = game.now.run.nodes();
     let offers: Vec<Value> =
