@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 
 /// The most colours of a palette, and the greys among them, which smooth the edges of letters.
 const COLOURS: usize = 24;
-const GREYS: [u8; 4] = [255, 185, 110, 38];
+const GREYS: [u8; 3] = [255, 145, 38];
+/// Colours are alike if their channels differ by so much in all.
+const ALIKE: u32 = 12;
 
 /// An SVG image that names its font once, and leaves out what the defaults say.
 pub fn svg(svg: &str) -> String {
@@ -37,14 +39,17 @@ pub fn indexed(pixels: &[u8]) -> (Vec<u8>, Vec<u8>) {
     common.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
     let mut palette = GREYS.map(|grey| [grey; 3]).to_vec();
     for (colour, _) in common {
-        if palette.len() < COLOURS && palette.iter().all(|other| distance(*other, colour) > 30) {
+        if palette.len() < COLOURS && palette.iter().all(|other| distance(*other, colour) > ALIKE) {
             palette.push(colour);
         }
     }
     let (mut nearest, mut indexes) = (BTreeMap::new(), Vec::with_capacity(pixels.len() / 3));
     for run in runs() {
         let index = nearest.entry(run[0]).or_insert_with(|| {
-            (0..palette.len()).min_by_key(|it| distance(palette[*it], run[0])).unwrap_or(0) as u8
+            let nearest = |among: usize| (0..among).min_by_key(|it| distance(palette[*it], run[0]));
+            // A pixel of an edge becomes grey, which compresses much better than the nearest tint.
+            let own = nearest(palette.len()).filter(|it| distance(palette[*it], run[0]) <= ALIKE);
+            own.or_else(|| nearest(GREYS.len())).unwrap_or(0) as u8
         });
         indexes.resize(indexes.len() + run.len(), *index);
     }
@@ -72,6 +77,6 @@ mod tests {
 
         let pixels = [[[0, 114, 178]; 3], [[255; 3], [250; 3], [255; 3]]].concat().concat();
         let (palette, indexes) = indexed(&pixels);
-        assert_eq!((&palette[12..], &indexes[..]), (&[0, 114, 178][..], &[4, 4, 4, 0, 0, 0][..]));
+        assert_eq!((&palette[9..], &indexes[..]), (&[0, 114, 178][..], &[3, 3, 3, 0, 0, 0][..]));
     }
 }

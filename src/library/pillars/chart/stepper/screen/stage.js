@@ -143,6 +143,8 @@ export class Stage {
     const fate = rank === 0 && hasEnded && flight.isLost ? "lost" : ["ends", "flies", "flies", "stuck"][rank];
     const { lanes } = this.run.film;
     const words = { lost: "lost", ends: "arrives", flies: "in flight", stuck: "in flight" }[fate];
+    // The label of a message that ends is bold, and so wider.
+    if (token.element.dataset.fate !== fate) token.width = 0;
     set(token.element, { "data-fate": fate, "aria-label": `${flight.label}, from ${lanes[flight.from]} to ${lanes[flight.to]}, ${words}` });
     token.element.style.translate = `${x}px ${y}px`;
     const tip = line.at(Math.min(1, place + (fate === "lost" ? 0 : 17 / line.length)));
