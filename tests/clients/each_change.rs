@@ -74,3 +74,9 @@ fn an_interrupted_wait_corrupts_no_memory() {
 fn lab_opens_before_the_library_is_built_and_survives_its_end() {
     passes("test_first_start.py");
 }
+
+#[test]
+#[ignore = "for .ci/run"]
+fn the_picture_of_queues_agrees_with_its_run_in_a_browser() {
+    println!("{}", passes("test_queue_picture.py"));
+}

@@ -1,7 +1,7 @@
 //! The names that every cell has in scope.
 
 pub use crate::ask::{input, password};
-pub use crate::chart::{Chart, Diagram, Mark, SpaceTimeDiagram, Stepper, Timeline};
+pub use crate::chart::{Chart, Diagram, Mark, QueueAnimation, SpaceTimeDiagram, Stepper, Timeline};
 pub use crate::comm::{Comm, CommMessage, comm_target};
 pub use crate::content::{Html, Json, Markdown, Png, Svg};
 pub use crate::control::bucket;
@@ -24,9 +24,10 @@ pub use crate::control::{
 };
 pub use crate::display::{Bundle, Handle, Rich, clear_output, display};
 pub use crate::experiment::{
-    AnswerSheet, BalancerTables as _, ChainDiagram as _, FittedChart as _, HistoryTimeline as _,
-    MeasureTables as _, NextSteps, QueueTables as _, RetryStormTables as _, Rules, RulesCheck,
-    SurveyTimeline as _, Sweep, about, arithmetic, between, claim, exercise, surveys, sweep,
+    Animate as _, AnimateSimulation as _, AnswerSheet, BalancerTables as _, ChainDiagram as _,
+    FittedChart as _, HistoryTimeline as _, MeasureTables as _, NextSteps, QueueTables as _,
+    RetryStormTables as _, Rules, RulesCheck, SurveyTimeline as _, Sweep, about, arithmetic,
+    between, claim, exercise, surveys, sweep,
 };
 pub use crate::intelligence::{
     Abr, Accuracy, Admission, Alarm, ArmStatistics, Autoscaler, AverageRunLength, Bandit,

@@ -71,6 +71,7 @@ pub fn instances() -> Result<(), Box<dyn Error>> {
         Chart,
         Table,
         Bundle,
+        QueueAnimation,
     );
     variables!(Sweep, Queue, Estimate, Estimates, Histogram, Rng, Trials, Vec<Estimate>,);
     variables!(Statistics);

@@ -1,6 +1,7 @@
 //! Experiments: parameters varied in a sweep, theory compared with simulation, and claims that
 //! check the results.
 
+mod animate;
 mod answers;
 mod chains;
 mod claim;
@@ -15,6 +16,7 @@ mod timeline;
 mod values;
 mod verdicts;
 
+pub use animate::{Animate, AnimateSimulation};
 pub use answers::AnswerSheet;
 pub use chains::ChainDiagram;
 pub use claim::{Check, Holds, about, arithmetic, between, claim, exercise};
