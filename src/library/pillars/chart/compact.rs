@@ -47,9 +47,11 @@ pub fn indexed(pixels: &[u8]) -> (Vec<u8>, Vec<u8>) {
     for run in runs() {
         let index = nearest.entry(run[0]).or_insert_with(|| {
             let nearest = |among: usize| (0..among).min_by_key(|it| distance(palette[*it], run[0]));
-            // A pixel of an edge becomes grey, which compresses much better than the nearest tint.
-            let own = nearest(palette.len()).filter(|it| distance(palette[*it], run[0]) <= ALIKE);
-            own.or_else(|| nearest(GREYS.len())).unwrap_or(0) as u8
+            // A nearly grey pixel at an edge becomes grey, which compresses much better than the nearest tint.
+            let is_colourful = distance(run[0], [run[0][1]; 3]) > 5 * ALIKE;
+            let is_close = |it: &usize| is_colourful || distance(palette[*it], run[0]) <= ALIKE;
+            nearest(palette.len()).filter(is_close).or_else(|| nearest(GREYS.len())).unwrap_or(0)
+                as u8
         });
         indexes.resize(indexes.len() + run.len(), *index);
     }

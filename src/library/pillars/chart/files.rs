@@ -58,7 +58,11 @@ pub(crate) fn save(picture: &impl Picture, path: &Path) -> Result<(), String> {
 pub(crate) fn save_moving(picture: &dyn Rich, title: &str, path: &Path) -> Result<(), String> {
     if path.extension().is_some_and(|it| it.eq_ignore_ascii_case("html")) {
         let html = player::page(&figure::on_screen(|| picture.bundle()));
-        return write(path, motion::page(title, &html).as_bytes());
+        return write(
+            path,
+            motion::page(if title.is_empty() { "A moving picture" } else { title }, &html)
+                .as_bytes(),
+        );
     }
     Format::of(path).map_err(|_| {
         format!(
