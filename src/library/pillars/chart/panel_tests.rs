@@ -165,13 +165,13 @@ fn every_figure_is_saved_as_its_extension_says() {
         let svg = String::from_utf8(saved("a.svg")).unwrap();
         assert!(
             svg.starts_with("<svg")
-                && svg.contains("\nSaved\n")
+                && svg.replace('\n', "").contains(">Saved<")
                 && saved("a.PNG").starts_with(b"\x89PNG")
         );
         assert!(
             save(&folder.join("a.pdf"))
                 .unwrap_err()
-                .ends_with("as .svg or .png; change the extension")
+                .ends_with(" .svg or .png; change the extension")
         );
         assert!(save(&folder.join("missing/a.svg")).unwrap_err().starts_with("cannot write"));
     }

@@ -67,8 +67,9 @@ impl Rich for Fuzzed {
             page.note("Progress is not checked, because the system promises none.");
         }
         page.before_all(|page| {
-            for (mistake, run) in self.mistakes.iter().zip(self.counterexamples()) {
-                page.mistake(mistake, run);
+            for (at, (mistake, run)) in self.mistakes.iter().zip(self.counterexamples()).enumerate()
+            {
+                page.mistake(mistake, run, at > 0);
             }
         });
         page.finish("")
@@ -86,7 +87,7 @@ pub(crate) fn replica_check(check: &ReplicaCheck, words: &[String]) -> Bundle {
     page.before_all(|page| {
         for (at, (mistake, words)) in check.mistakes.iter().zip(words).enumerate() {
             page.verdict(Some(false), words);
-            page.simulated(mistake, at > 0);
+            page.folded_if(at > 0, |page| page.simulated(mistake));
         }
     });
     page.finish("")
@@ -120,20 +121,24 @@ impl Page {
         page
     }
 
-    fn mistake(&mut self, mistake: &Mistake, run: &Replay) {
+    fn mistake(&mut self, mistake: &Mistake, run: &Replay, is_folded: bool) {
         let (what, runs) = (mistake.what.trim_end_matches('.'), counted(mistake.runs, "run"));
         let stop = if what.ends_with('?') { "" } else { "." };
         let broken = format!("The promise “{}” is broken in {runs}:", mistake.property);
         let words = format!("{broken} {what}{stop}");
         self.plain.push(marked(Some(false), &words));
-        self.html +=
-            &banner(Some(false), &run.meaning().map_or(words, |it| format!("{broken} {it}")));
-        let Some(broken) = run.broken() else { return self.simulated(mistake, false) };
-        // The words of a mistake may refer to times, and those of its replay to steps.
-        if !mistake.what.contains(&broken.what) {
-            self.note(&cut(&run.verdict(), VERDICT));
-        }
-        self.run(run);
+        self.html += &banner(
+            Some(false),
+            &run.meaning().map_or(words, |it| format!("{broken} it says, “{it}”")),
+        );
+        self.folded_if(is_folded, |page| {
+            let Some(broken) = run.broken() else { return page.simulated(mistake) };
+            // The words of a mistake may refer to times, and those of its replay to steps.
+            if !mistake.what.contains(&broken.what) {
+                page.note(&cut(&run.verdict(), VERDICT));
+            }
+            page.run(run);
+        });
     }
 }
 

@@ -33,7 +33,10 @@ pub(super) fn outcome(run: &Replay) -> Option<bool> {
 pub(crate) fn verdict(run: &Replay) -> String {
     let words = match run.broken().zip(run.meaning()) {
         Some((broken, meaning)) => {
-            format!("Step {} breaks the promise “{}”: {meaning}", broken.step, broken.property)
+            format!(
+                "Step {} breaks the promise “{}”, which says: {meaning}",
+                broken.step, broken.property
+            )
         }
         None => run.verdict(),
     };
@@ -76,6 +79,16 @@ impl Page {
         self.html += &rest;
     }
 
+    /// Adds the parts of a run, in a fold if one has been shown already.
+    pub fn folded_if(&mut self, is_folded: bool, add: impl FnOnce(&mut Self)) {
+        let start = self.html.len();
+        add(self);
+        if is_folded && self.html.len() > start {
+            let run = self.html.split_off(start);
+            self.html += &folded("The run", &run);
+        }
+    }
+
     /// Adds the picture of a run at its end, the causes of its failure, and its steps.
     pub fn run(&mut self, run: &Replay) {
         let film = run.stepper().at_end().film();
@@ -85,7 +98,7 @@ impl Page {
     }
 
     /// Adds the simulated run that shows a mistake, if there is one.
-    pub fn simulated(&mut self, mistake: &Mistake, is_folded: bool) {
+    pub fn simulated(&mut self, mistake: &Mistake) {
         if mistake.run.processes.is_empty() {
             return;
         }
@@ -94,8 +107,8 @@ impl Page {
         if film.steps.last().is_some_and(|it| it.told.is_alarm) {
             film.blame(None);
         }
-        let html = self.picture(&film) + &causes(&film);
-        self.html += &if is_folded { folded("The run", &html) } else { html };
+        let picture = self.picture(&film);
+        self.html += &(picture + &causes(&film));
     }
 
     fn picture(&mut self, film: &Film) -> String {

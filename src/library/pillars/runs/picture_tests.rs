@@ -128,7 +128,10 @@ fn a_failure_is_explained_without_the_steps_that_have_no_part_in_it() {
     let explained =
         election(3).meaning("No two nodes lead the same term.").replay(TWO_LEADERS).bundle();
     assert!(
-        explained.text("text/html").unwrap().contains("“one leader in a term”: No two nodes lead")
+        explained
+            .text("text/html")
+            .unwrap()
+            .contains("“one leader in a term”, which says: No two nodes lead")
     );
     assert!(
         explained.text("text/plain").unwrap().contains("the invariant does not hold for node 0")

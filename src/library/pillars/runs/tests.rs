@@ -178,8 +178,9 @@ fn the_text_of_readers_stays_text() {
     assert_eq!(run.steps().len(), 1);
     for (_, html) in [shown(&run), shown(&system)] {
         // The description of the still is an attribute, in which nothing is typeset.
-        let content: String =
+        let content: Vec<&str> =
             html.split('<').filter_map(|it| Some(it.split_once('>')?.1)).collect();
+        let content = content.join("|");
         assert!(
             content.contains("&lt;script&gt;")
                 && !html.contains("<script>")

@@ -44,7 +44,7 @@ impl Replay {
             });
         });
         if let Some((broken, last)) = self.broken().zip(recording.moments.last_mut()) {
-            last.alarms.push(format!("this breaks “{}”", broken.property));
+            last.alarms.push(format!("✗ This breaks “{}”", broken.property));
         }
         recording
     }

@@ -51,7 +51,8 @@ impl Recorder {
             Input::Message { message, .. } => {
                 self.flying.get(&message).map_or(Cause::Unknown, |at| Cause::Arrival(*at))
             }
-            Input::Timer(SYNC) => Cause::Sync,
+            // A replica has no syncs, and may give a timer any name.
+            Input::Timer(SYNC) if nodes.timers(node).is_some() => Cause::Sync,
             Input::Timer(name) => {
                 nodes.due_timer(node, name, clock).map_or(Cause::Unknown, Cause::Timer)
             }

@@ -40,7 +40,7 @@ pub struct Moment {
     pub after: Option<NodeView>,
     /// The timers of that node.
     pub timers: Vec<Countdown>,
-    /// What deserves attention, such as a broken promise.
+    /// What deserves attention, after a sign: ✗ for a broken promise, and ◆ for a mark in a diagram.
     pub alarms: Vec<String>,
     /// Further lines for a reader who wants all details, such as writes and printed text.
     pub details: Vec<String>,
@@ -156,7 +156,7 @@ impl Recording {
         for it in &drawn.events {
             let moment = at(it.time, it.process, Cause::Unknown);
             all.push(match it.is_marked {
-                true => (Moment { alarms: vec![it.label.clone()], ..moment }, None),
+                true => (Moment { alarms: vec![format!("◆ {}", it.label)], ..moment }, None),
                 false => (moment, Some(Change::Label(&it.label))),
             });
         }

@@ -72,11 +72,6 @@ impl<'a> Reel<'a> {
         reel
     }
 
-    /// The title, or else the name of the first run.
-    pub fn heading(&self) -> &str {
-        self.lanes.first().filter(|_| self.title.is_empty()).map_or(self.title, |it| &it.run.name)
-    }
-
     /// The time of the last step, or 1 if no time passes.
     pub fn span(&self) -> f64 {
         self.times.last().copied().filter(|time| *time > 0.0).unwrap_or(1.0)

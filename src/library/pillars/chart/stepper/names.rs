@@ -32,6 +32,7 @@ impl<'a> Kinds<'a> {
         let mut kinds = Self { names: vec![], wrappers };
         for message in messages {
             let text = kinds.core(&message.text);
+            let text = &text[text.find(name(text)).unwrap_or(0)..];
             let has_room = kinds.names.len() < KINDS;
             match kinds.names.iter_mut().find(|it| it.0 == name(text)) {
                 Some((_, words)) => *words = common_words(words, text),

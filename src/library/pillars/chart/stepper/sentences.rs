@@ -106,13 +106,20 @@ pub fn tell(
     }
     let alarms: Vec<&String> = moments.iter().flat_map(|it| &it.alarms).collect();
     let mut sentences = [teller.general.clone(), teller.sentences(changes)].concat();
-    sentences.extend(alarms.iter().map(|it| format!("✗ {}.", capital(it))));
+    sentences.extend(alarms.iter().map(|it| format!("{it}.")));
     let mut results: Vec<String> = changes.values().filter_map(Change::result).collect();
     results.dedup();
     let answers = moments.iter().flat_map(|it| &it.answers);
     results.extend(answers.take(SENTENCES).map(|(_, answer)| format!("answers {answer}")));
     let caller =
         |it: &Moment| if let Cause::Call(client, _) = it.cause { Some(client) } else { None };
+    if let Some(alarm) = alarms.first() {
+        // The sign stands before the first result, or else with its own words.
+        match results.first_mut().zip(alarm.split_once(' ')) {
+            Some((result, (sign, _))) => *result = format!("{sign} {result}"),
+            None => results.push((*alarm).clone()),
+        }
+    }
     let acts = |(_, part): &(&usize, &Part)| !part.only_misses();
     let events = if teller.events.is_empty() { &teller.sendings } else { &teller.events };
     let alarmed = moments.iter().filter(|it| !it.alarms.is_empty()).map(|it| &it.node);

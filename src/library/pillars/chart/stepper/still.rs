@@ -38,14 +38,13 @@ impl Still {
     pub fn of(film: &Film) -> Self {
         let has_causes = film.steps.iter().any(|it| it.is_cause);
         // Of too many steps, those have a row in which something comes of it.
-        let has_row = |Step { told, is_cause, .. }: &Step| match has_causes {
-            true => *is_cause,
-            false => {
-                film.steps.len() <= ROWS + 1
-                    || !told.result.is_empty()
-                    || told.is_fault
-                    || told.is_alarm
-            }
+        let is_eventful = |Step { told, cut, states, .. }: &Step| {
+            let is_stopped = states.values().any(|it| !it.condition.is_empty());
+            !told.result.is_empty() || told.is_alarm || cut.is_some() || is_stopped
+        };
+        let has_row = |step: &Step| match has_causes {
+            true => step.is_cause,
+            false => film.steps.len() <= ROWS + 1 || is_eventful(step),
         };
         let mut all: Vec<usize> =
             (1..film.steps.len()).filter(|it| has_row(&film.steps[*it])).collect();
@@ -157,8 +156,7 @@ impl Still {
             } else {
                 " → "
             };
-            let mark = if step.told.is_alarm { "✗ " } else { "" };
-            let words = format!("{mark}{}{arrow}{}", step.told.event, step.told.result);
+            let words = format!("{}{arrow}{}", step.told.event, step.told.result);
             let room = WIDTH - MARGIN - left;
             self.sketch.text_from((left, y), &cut(&words, room as usize / 11), SMALL, room);
         }

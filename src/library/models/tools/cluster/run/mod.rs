@@ -406,7 +406,7 @@ impl Run<'_> {
             tracer.marks(node, self.machine.now(), format!("{property} broken"));
         }
         if let Some(recorder) = &mut self.machine.recorder {
-            recorder.alarms(format!("this breaks “{property}”"));
+            recorder.alarms(format!("✗ This breaks “{property}”"));
         }
     }
 

@@ -121,19 +121,25 @@ class Board {
     const isLane = typeof what === "number";
     /** @type {Map<string, HTMLElement>} */
     const groups = new Map();
+    /** @type {(flights: number[], subject: string) => string} */
+    const named = ([flight], subject) => {
+      const { label, from } = scene.film.flights[flight] ?? {};
+      return label ? `“${label}” from ${scene.film.lanes[from]}` : subject;
+    };
     /** @type {Map<string, HTMLElement>} */
     const rows = new Map();
     news.offers.forEach(({ lane, group, text, line, subject = "", flights }, take) => {
       if (isLane ? lane !== what : !flights.includes(scene.film.flights.indexOf(what))) return;
       const heading = isLane && group ? [html("summary", {}, group)] : [];
       const fold = groups.get(group) ?? html(heading.length ? "details" : "div", { open: group !== "Repeat a message" }, ...heading);
-      const row = rows.get(group + subject) ?? html("div", { class: "moves" }, ...(isLane && subject ? [html("span", {}, subject)] : []));
+      const row = rows.get(group + subject) ?? html("div", { class: "moves" }, ...(isLane && subject ? [html("span", {}, named(flights, subject))] : []));
       row.append(button({ title: line }, () => (this.send({ take, turn: news.turn }), scene.popup.close()), text));
       fold.append(row);
       groups.set(group, fold);
       rows.set(group + subject, row);
     });
-    return [...groups.values()];
+    // The node's own events have no heading, and so come first.
+    return [...groups.keys()].sort().flatMap((group) => groups.get(group) ?? []);
   }
 }
 

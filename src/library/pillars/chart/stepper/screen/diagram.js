@@ -102,7 +102,7 @@ export class Diagram {
     for (const lane of lanes.keys()) lines.append(...shown.map((at) => this.lane(lane, at, at >= now && now < this.run.last)));
     for (const flight of flights) {
       const { from, to, sent, end, isLost, kind } = flight;
-      if (sent > last || (end ?? sent) < first || (isFolded && end === undefined)) continue;
+      if (sent > last || (end ?? sent) < first || ((isFolded || sent === 0) && end === undefined)) continue;
       const start = [this.x(from), this.rows[sent]];
       const whole = [this.x(to), end === undefined ? start[1] + ROW : this.rows[end]];
       const length = Math.hypot(whole[0] - start[0], whole[1] - start[1]);
@@ -142,7 +142,7 @@ export class Diagram {
   row(at, isNow, isFaint) {
     const { clock, event = "", kind, result, isAlarm, sentence } = this.run.film.steps[at];
     const first = html("span", { class: "line" }, ...(kind === undefined ? [] : [sign(kind)]), event);
-    const second = html("b", { class: "line" }, isAlarm ? "✗ " : "", result ?? "");
+    const second = html("b", { class: "line" }, result ?? "");
     const left = this.gutter + this.gap * this.run.film.lanes.length + 6;
     const words = html("span", { class: "words", style: `left:${left}px` }, ...[first, second].filter((it) => it.textContent));
     const time = html("span", { class: "clock", style: `width:${this.gutter - 8}px` }, clock);

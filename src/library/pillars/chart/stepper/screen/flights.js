@@ -17,10 +17,15 @@ export class Traffic {
   /**
    * @param {Run} run
    * @param {(flight: Flight) => number} length of its link in pixels
+   * @param {boolean} isBoard on which a message that never arrives may still be delivered
    */
-  constructor(run, length) {
+  constructor(run, length, isBoard) {
     this.run = run;
+    // A message from before the film that never arrives has no part in it.
+    const isOld = (/** @type {Flight} */ it) => it.sent === 0 && it.end === undefined && run.film.steps[0].time > 0;
+    this.flights = run.film.flights.filter((flight) => isBoard || !isOld(flight));
     this.length = length;
+    this.isBoard = isBoard;
   }
 
   /**
@@ -33,7 +38,7 @@ export class Traffic {
     if (known) return known;
     /** @type {Map<string, Flight[]>} */
     const links = new Map();
-    for (const flight of this.run.film.flights) {
+    for (const flight of this.flights) {
       const { from, to, sent, end = Infinity, isRepeat } = flight;
       if (isRepeat ? end !== step : sent > step || end < step) continue;
       links.set(`${from} ${to}`, [...(links.get(`${from} ${to}`) ?? []), flight]);
@@ -44,7 +49,9 @@ export class Traffic {
       const gap = Math.min(0.3, SPACING / this.length(flights[0]));
       const latest = flights.filter((it) => it.sent === step && it.end !== step).slice(-2);
       flights.sort((one, other) => (one.end ?? 1e9) - (other.end ?? 1e9) || other.sent - one.sent);
-      const seen = [...new Set([...flights.filter((it) => it.end === step), ...latest, ...flights])].slice(0, Math.min(5, 0.9 / gap));
+      // Two messages are enough to show that some never arrive.
+      const others = flights.filter((it, at) => this.isBoard || it.end !== undefined || flights[at - 2]?.end !== undefined || at < 2);
+      const seen = [...new Set([...flights.filter((it) => it.end === step), ...latest, ...others])].slice(0, Math.min(5, 0.9 / gap));
       // Equal places go to the older message first, so that it stays ahead.
       seen.sort((one, other) => this.place(other, step, gap) - this.place(one, step, gap) || one.sent - other.sent);
       let ahead = Infinity;

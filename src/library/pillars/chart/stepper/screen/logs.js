@@ -14,10 +14,12 @@ const logLength = (state) => (state?.log ? state.log.skipped + state.log.entries
  * @param {State} state
  * @param {State | undefined} before
  * @param {number} index
+ * @param {boolean} isMissed whether to point out that the node lacks the entry
  */
-function entryBox(state, before, index) {
+function entryBox(state, before, index, isMissed) {
   const { skipped = 0, compacted = 0, entries = [] } = state.log ?? {};
-  if (index >= logLength(state)) return html("td");
+  const gap = () => html("span", { class: "entry missed", role: "img", "aria-label": "lacks this committed entry" }, "!");
+  if (index >= logLength(state)) return html("td", {}, ...(isMissed ? [gap()] : []));
   if (index < skipped) return html("td", {}, html("span", { class: "entry old" }, index < compacted ? "s" : "…"));
   const [term, isCommitted] = entries[index - skipped];
   const isNew = before && String(before.log?.entries[index - before.log.skipped]) !== String([term, isCommitted]);
@@ -59,19 +61,32 @@ export class Logs {
       const isBehind = first > 0 && length <= first;
       const boxes = isBehind
         ? [html("td", { colspan: this.columns, class: "behind" }, `ends at index ${length}`)]
-        : indexes.map((index) => entryBox(states[lane], before?.[lane], index));
+        : indexes.map((index) => entryBox(states[lane], before?.[lane], index, index < this.owed(step, lane)));
       return html("tr", {}, html("th", { scope: "row" }, this.run.film.lanes[lane]), ...boxes);
     });
     this.element.replaceChildren(html("tr", {}, html("th", { scope: "row" }, "log index"), ...heads), ...rows);
   }
 
+  /**
+   * How many entries some node knows to be committed, if this node breaks a promise in this step. Otherwise 0.
+   * @param {number} step
+   * @param {number} lane
+   */
+  owed(step, lane) {
+    const { isAlarm, lanes } = this.run.film.steps[step];
+    const committed = this.run.states[step].map(({ log }) => (log ? log.skipped + log.entries.findLastIndex((it) => it[1]) + 1 : 0));
+    return isAlarm && lanes?.includes(lane) ? Math.max(...committed) : 0;
+  }
+
   legend() {
+    const isMissed = this.lanes.some((lane) => logLength(this.run.states[this.run.last][lane]) < this.owed(this.run.last, lane));
     /** @type {(attributes: Record<string, string | boolean>, text: string, words: string) => HTMLElement} */
     const key = (attributes, text, words) => html("span", {}, html("span", attributes, text), words);
     if (this.longest === 0) return [];
     return [
       key({ class: "entry" }, "2", "entry of term 2"),
       key({ class: "entry", "data-committed": true }, "2", "known to be committed"),
+      ...(isMissed ? [key({ class: "entry missed" }, "!", "committed, but missing here")] : []),
       ...(this.hasSnapshots ? [key({ class: "entry old" }, "s", "in a snapshot")] : []),
     ];
   }

@@ -43,6 +43,11 @@ export class RunScene {
     const keys = used.slice(0, 14).map((kind) => html("span", {}, sign(kind), kind === undefined ? "call or answer" : (kinds[kind] ?? "others")));
     const wall = svg("svg", { viewBox: "-7 -7 14 14" }, svg("path", { class: "wall", d: "M0-6V6" }));
     if (this.run.cuts.some((links) => links.length)) keys.push(html("span", {}, wall, "link is cut"));
+    const timers = this.run.states.flat().flatMap((state) => (state.timer ? [state.timer[2]] : []));
+    /** @type {(style: string, words: string) => HTMLElement} */
+    const timer = (style, words) => html("span", {}, html("span", { class: "timer" }, html("i", { style })), words);
+    if (timers.some((due) => due !== null)) keys.push(timer("width:60%", "timer runs down"));
+    if (timers.includes(null)) keys.push(timer("opacity:0.2", this.moves ? "timer is set" : "timer does not fire"));
     return html("div", { class: "legend" }, ...keys, ...this.logs.legend());
   }
 
@@ -60,7 +65,8 @@ export class RunScene {
   /** @param {number} step */
   sentence(step) {
     if (step > 0) return this.film.steps[step].sentence ?? "";
-    return this.moves ? "The start." : "The start. Play the run, or step through it. A click on a node or a message shows all of it.";
+    const start = this.film.steps[0].time > 0 ? "The nodes as the earlier part of the run has left them." : "The start.";
+    return this.moves ? start : `${start} Press play, or step on. A click on a node or a message shows all of it.`;
   }
 
   /** @param {number} width */

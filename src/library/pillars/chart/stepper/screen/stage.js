@@ -39,7 +39,7 @@ export class Stage {
     this.trails = svg("g");
     const lines = svg("svg", { class: "lines", "aria-hidden": true }, this.links, this.trails);
     this.element = html("div", { class: "stage" }, lines, ...this.cards.map((card) => card.element));
-    this.traffic = new Traffic(run, (flight) => this.link(flight).length);
+    this.traffic = new Traffic(run, (flight) => this.link(flight).length, isBoard);
   }
 
   /** @param {Flight} flight */
