@@ -59,7 +59,8 @@ fn the_notebooks_of_the_second_version_run() {
     notebooks_run(SECOND);
 }
 
-/// Gives a notebook the current versions, which `check` compares too, and exempts the one corrected result.
+/// Gives a notebook the current versions, which `check` compares too, and exempts the one corrected result and the
+/// pictures that have been redrawn. Their claims must still hold.
 fn prepare_for_check(path: &Path) {
     let read =
         |path: &Path| -> Value { serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap() };
@@ -68,10 +69,18 @@ fn prepare_for_check(path: &Path) {
     notebook["metadata"]["pillars"] = current["metadata"]["pillars"].clone();
     let cells = notebook["cells"].as_array_mut().unwrap().iter_mut();
     // That fit pooled two backends of an idle system, and blamed a shared resource.
-    for cell in
-        cells.filter(|cell| path.ends_with("12-your-own-system.ipynb") && cell["id"] == "haproxy")
-    {
-        cell["metadata"]["tags"] = json!(["nbval-ignore-output"]);
+    let is_corrected =
+        |cell: &Value| path.ends_with("12-your-own-system.ipynb") && cell["id"] == "haproxy";
+    // Sliders and steppers carry their script, and timelines and histograms have truer descriptions.
+    let is_redrawn = |cell: &Value| {
+        let outputs = cell["outputs"].to_string();
+        ["DecompressionStream", "Timeline: ", "most of them between"]
+            .iter()
+            .any(|it| outputs.contains(it))
+    };
+    for cell in cells.filter(|cell| is_corrected(cell) || is_redrawn(cell)) {
+        let tags = cell["metadata"]["tags"].as_array().into_iter().flatten().cloned();
+        cell["metadata"]["tags"] = tags.chain([json!("nbval-ignore-output")]).collect();
     }
     std::fs::write(path, notebook.to_string()).unwrap();
 }

@@ -1,6 +1,5 @@
 //! Makes the files of a still smaller. Most readers never see it, but each notebook carries it twice.
 
-use super::pen::FONT;
 use std::collections::BTreeMap;
 
 /// The most colours of a palette, and the greys among them, which smooth the edges of letters.
@@ -9,9 +8,10 @@ const GREYS: [u8; 3] = [255, 145, 38];
 /// Colours are alike if their channels differ by so much in all.
 const ALIKE: u32 = 12;
 
-/// An SVG image that names its font once, and leaves out what the defaults say.
+/// An SVG image, whose texts have one font, that names this font once and leaves out what the defaults say.
 pub fn svg(svg: &str) -> String {
-    let font = format!(" font-family=\"{FONT}\"");
+    let name = svg.split(" font-family=\"").nth(1).and_then(|rest| rest.split('"').next());
+    let font = format!(" font-family=\"{}\"", name.unwrap_or("sans-serif"));
     let shortened = |tag: &str| {
         let Some((tag, text)) = tag.split_once('>') else { return tag.to_owned() };
         let needless = [&font, " opacity=\"1\"", " stroke=\"none\"", " text-anchor=\"start\""];
@@ -70,11 +70,11 @@ mod tests {
     fn an_image_keeps_its_texts_and_its_flat_colours() {
         let text = "opacity=&quot;1&quot; \"2.25\" opacity=\"1\"";
         let long = format!(
-            "<svg>\n<text font-family=\"{FONT}\" font-size=\"16.129\" opacity=\"1\">\n{text}\n</text>\n</svg>\n"
+            "<svg>\n<text font-family=\"Sans\" font-size=\"16.129\" opacity=\"1\">\n{text}\n</text>\n</svg>\n"
         );
         assert_eq!(
             svg(&long),
-            format!("<svg font-family=\"{FONT}\"><text font-size=\"16.1\">{text}</text></svg>")
+            format!("<svg font-family=\"Sans\"><text font-size=\"16.1\">{text}</text></svg>")
         );
 
         let pixels = [[[0, 114, 178]; 3], [[255; 3], [250; 3], [255; 3]]].concat().concat();

@@ -9,7 +9,7 @@ use std::sync::Once;
 
 /// The font of all figures. DejaVu Sans is embedded, and used for measuring and for PNG images; an
 /// SVG image names it first and then alternatives for machines without it.
-pub const FONT: &str = "DejaVu Sans, Bitstream Vera Sans, Verdana, Arial, Helvetica, sans-serif";
+const FONT: &str = "DejaVu Sans, Bitstream Vera Sans, Verdana, Arial, Helvetica, sans-serif";
 pub const TITLE: f64 = 34.0;
 pub const TEXT: f64 = 28.0;
 pub const INK: RGBColor = RGBColor(38, 38, 38);

@@ -1,4 +1,4 @@
-//! [Plotters](https://docs.rs/plotters), for drawings of your own.
+//! The plotting library [plotters](https://docs.rs/plotters), for drawings of your own.
 
 pub use ::plotters::*;
 

@@ -1,10 +1,10 @@
 //! The adapter through which the simulator runs a [`Replica`].
 
 use super::clients::{Calls, Clients};
-use super::logs::Logs;
+use super::logs::{LogEntry, Logs};
 use super::messages::Messages;
 use super::nodes::{Input, Nodes, Turn};
-use super::outcome::{LogEntry, Outcome};
+use super::outcome::Outcome;
 use super::property::Property;
 use super::protocol::Protocol;
 use super::replica::{Outbox, Replica, Request};

@@ -3,8 +3,8 @@
 //! Reading a log takes time in proportion to its length, so a long log is read only after some of its node's steps. Every
 //! violation that is seen is real; a traced run reads the log after each step, and so describes the violation exactly.
 
+use super::logs::LogEntry;
 use super::logs::Logs;
-use super::outcome::LogEntry;
 
 /// The property that the audit checks.
 pub(crate) const REPLACED: &str = "committed entries are never replaced";

@@ -1,6 +1,34 @@
-//! The logs of a run's nodes, as an audit sees them.
+//! The logs of a run's nodes, as diagrams and an audit see them.
 
-use super::outcome::LogEntry;
+/// An entry of a replica's log, as a diagram shows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LogEntry {
+    /// The term of the leader that created the entry.
+    pub term: u64,
+    /// Whether the replica knows that the entry is committed.
+    pub is_committed: bool,
+}
+
+/// A replica's log from a point in time, until its next change.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LogChange {
+    /// The time of the change, in milliseconds.
+    pub time: f64,
+    /// The number of the replica, from 0.
+    pub node: usize,
+    /// All entries of the log after the change.
+    pub entries: Vec<LogEntry>,
+}
+
+/// The log of each replica at `time`, in milliseconds, from the changes of all logs.
+pub fn logs_at(changes: &[LogChange], time: f64) -> Vec<Vec<LogEntry>> {
+    let nodes = changes.iter().map(|change| change.node + 1).max().unwrap_or(0);
+    let mut logs = vec![vec![]; nodes];
+    for change in changes.iter().take_while(|change| change.time <= time) {
+        logs[change.node].clone_from(&change.entries);
+    }
+    logs
+}
 
 /// The logs of all nodes of a run, and the words in which a report speaks of them.
 pub(crate) trait Logs {

@@ -24,6 +24,7 @@ mod property;
 mod protocol;
 mod recorder;
 mod recording;
+mod redrawn;
 mod registers;
 mod replay;
 mod replica;
@@ -48,7 +49,8 @@ mod workload;
 
 pub use facts::Facts;
 pub use faults::FaultKind;
-pub use outcome::{Asked, LogChange, LogEntry, Outcome, logs_at};
+pub use logs::{LogChange, LogEntry, logs_at};
+pub use outcome::{Asked, Outcome};
 pub use property::{Broken, Property};
 pub use recording::{Cause, Countdown, Moment, NodeView, Recording, Sent};
 pub use replica::{CallOf, Effects, Outbox, Replica, ReplyOf, Request};

@@ -1,5 +1,6 @@
 //! The result of one run.
 
+use super::logs::{LogChange, LogEntry, logs_at};
 use super::property::Broken;
 use super::recording::Recording;
 use super::watched::Watched;
@@ -50,26 +51,6 @@ impl fmt::Debug for Unprinted {
     }
 }
 
-/// An entry of a replica's log, as a diagram shows it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LogEntry {
-    /// The term of the leader that created the entry.
-    pub term: u64,
-    /// Whether the replica knows that the entry is committed.
-    pub is_committed: bool,
-}
-
-/// A replica's log from a point in time, until its next change.
-#[derive(Clone, Debug, PartialEq)]
-pub struct LogChange {
-    /// The time of the change, in milliseconds.
-    pub time: f64,
-    /// The number of the replica, from 0.
-    pub node: usize,
-    /// All entries of the log after the change.
-    pub entries: Vec<LogEntry>,
-}
-
 impl<O: Specification> Outcome<O> {
     /// The log of each replica at `time`, in milliseconds. Only a traced run has logs
     /// (`Scenario::trace`).
@@ -81,16 +62,6 @@ impl<O: Specification> Outcome<O> {
     pub fn recording(&self) -> Option<&Arc<Recording>> {
         self.recording.as_ref().map(|it| &it.0)
     }
-}
-
-/// The log of each replica at `time`, in milliseconds, from the changes of all logs.
-pub fn logs_at(changes: &[LogChange], time: f64) -> Vec<Vec<LogEntry>> {
-    let nodes = changes.iter().map(|change| change.node + 1).max().unwrap_or(0);
-    let mut logs = vec![vec![]; nodes];
-    for change in changes.iter().take_while(|change| change.time <= time) {
-        logs[change.node].clone_from(&change.entries);
-    }
-    logs
 }
 
 /// The node that a client sent an operation to.

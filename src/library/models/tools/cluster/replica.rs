@@ -1,8 +1,9 @@
 //! The interface between a protocol and the simulation: a state machine with an outbox.
 
 use super::adapter::{follow, run, several, trace};
+use super::logs::LogEntry;
 use super::nodes::UNDER_WAY;
-use super::outcome::{LogEntry, Outcome};
+use super::outcome::Outcome;
 use super::property::Property;
 use super::scenario::Scenario;
 use super::schedule::Schedule;

@@ -1,6 +1,6 @@
 //! Records the events, messages and logs of one run, for its diagrams.
 
-use super::outcome::{LogChange, LogEntry};
+use super::logs::{LogChange, LogEntry};
 use super::spacetime::{Arrow, During, LocalEvent, SpaceTime};
 use std::collections::BTreeMap;
 

@@ -9,9 +9,17 @@ use super::sentences::Told;
 use super::states::State;
 use std::collections::BTreeSet;
 
-/// The numbers of those steps, for a failure in the last step. If the run has no end, `looping` says how many
-/// steps before that one repeat.
-pub fn of(film: &Film, looping: Option<usize>) -> BTreeSet<usize> {
+impl Film {
+    /// Marks those steps, for a failure in the last one. If the run has no end, `looping` says how many steps before
+    /// that one repeat.
+    pub fn blame(&mut self, looping: Option<usize>) {
+        for step in causes(self, looping) {
+            self.steps[step].is_cause = true;
+        }
+    }
+}
+
+fn causes(film: &Film, looping: Option<usize>) -> BTreeSet<usize> {
     let (last, nodes) = (film.steps.len() - 1, film.lanes.nodes.len());
     let mut open: Vec<usize> = (last.saturating_sub(looping.unwrap_or(0))..=last).collect();
     open.extend((1..last).filter(|step| film.steps[*step].told.is_fault));

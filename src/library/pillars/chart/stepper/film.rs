@@ -1,11 +1,11 @@
 //! The film of a run: for each step what changes, and for each message the steps between which it travels.
 
+use super::Stepper;
 use super::lanes::{Lanes, MOST_NODES};
 use super::names::{Kinds, LABEL};
 use super::sentences::{Change, Told, tell};
 use super::states::{Cards, State};
 use super::steps::steps;
-use super::{Stepper, causes};
 use crate::text::{counted, cut, printable};
 use pillars_models::tools::cluster::{Cause, Moment, Recording};
 use pillars_models::tools::number::{grouped, places};
@@ -127,13 +127,6 @@ impl Film {
             "later step",
             &format!("{} steps; .during(..) chooses them", grouped(most)),
         );
-    }
-
-    /// Marks the steps that explain the failure in the last one. `looping` is as in [`causes::of`].
-    pub fn blame(&mut self, looping: Option<usize>) {
-        for step in causes::of(self, looping) {
-            self.steps[step].is_cause = true;
-        }
     }
 
     /// The state of a lane after a step.

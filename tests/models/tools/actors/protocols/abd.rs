@@ -50,6 +50,14 @@ impl Actor for Register {
             Quorum::Stored(id) => self.on_stored(from, id, cx),
         }
     }
+
+    // What pictures show of a node.
+    fn label(&self) -> String {
+        match self.copy.value {
+            Some(value) => format!("{value}, version {:?}", self.copy.version),
+            None => "empty".to_owned(),
+        }
+    }
 }
 
 impl Register {
