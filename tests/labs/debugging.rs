@@ -29,7 +29,9 @@ fn a_saved_run_replays_after_a_print_is_added_and_after_the_repair() {
     let [text, page] =
         ["run.txt", "run.html"].map(|it| std::fs::read_to_string(folder.join(it)).unwrap());
     assert!(text.starts_with("A run of lab 1;") && text.contains("server restarts"), "{text}");
-    assert!(page.contains("server restarts") && page.contains("<script>"));
+    assert!(
+        page.contains("server restarts") && page.contains("<script class=\"pillars-projector\">")
+    );
 
     edit(&file, "/* sync */", r#"eprintln!("<b>wrote</b>"); /* sync */"#);
     let (status, said) = judge(&folder, "key_value.rs --replay run");

@@ -53,7 +53,7 @@ fn help_answers_for_every_kind_of_item() {
         ("Event", &["tools::consistency::Event", "tools::isolation::Event"]),
         ("Actor", &["fn on_start(", "fn on_message("]),
         ("Context", &["fn set_timer(", "fn sync("]),
-        ("System::play", &["a button for each step"]),
+        ("System::play", &["you choose what happens next"]),
         ("Breaker", &["pub struct CircuitBreakerConfig"]),
         ("Stream::new", &["// Rng::new"]),
         ("Outbox::after", &["// Outbox::set_timer"]),

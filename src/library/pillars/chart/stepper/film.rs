@@ -106,7 +106,8 @@ impl Film {
         let nodes = recording.nodes.len().saturating_sub(MOST_NODES);
         film.leaves_out(nodes, "node", &format!("the {MOST_NODES} that have acted last"));
         film.leaves_out(hidden, "message", "6,000, of which 200 are undelivered");
-        if let Some(time) = recording.cut_short.filter(|_| later == 0 && stepper.during.is_none()) {
+        let is_missed = |cut: &f64| stepper.during.as_ref().is_none_or(|times| times.end > *cut);
+        if let Some(time) = recording.cut_short.filter(|cut| later == 0 && is_missed(cut)) {
             film.notes.push(format!("The run is so large that its record ends at {time:.0} ms."));
         }
         film

@@ -75,7 +75,8 @@ impl Still {
             still.diagram(film, rows);
         }
         still.height += MARGIN;
-        still.caption = caption(film, rows.len(), last, has_causes);
+        let caption = caption(film, rows.len(), last, has_causes);
+        still.caption = [&[caption][..], &film.notes].concat().join(" ");
         still
     }
 

@@ -187,7 +187,8 @@ export class Stage {
       token.label.style.cssText = `translate:${box.x - x - width / 2}px ${box.y - y - LABEL_HEIGHT / 2}px`;
       return true;
     }
-    token.label.style.cssText = "visibility:hidden";
+    // A hidden label can still be measured, and on the left it cannot widen the page.
+    token.label.style.cssText = "visibility:hidden;translate:-100%";
     return false;
   }
 }
