@@ -14,7 +14,8 @@ MEASURE = """() => Reveal.getSlides().map(section => {
   const sizes = [...body.querySelectorAll('*:not(sub, sup, svg *, mjx-container *)')]
     .filter(it => it.offsetHeight && [...it.childNodes].some(node => node instanceof Text && node.data.trim()))
     .map(it => parseFloat(getComputedStyle(it).fontSize) * it.currentCSSZoom);
-  const pictures = [...body.querySelectorAll('img, .jp-Mermaid svg, .pillars-motion')].map(it => it.getBoundingClientRect());
+  const pictures = [...body.querySelectorAll('img:not(.pillars-motion *), .jp-Mermaid svg, .pillars-motion')]
+    .map(it => it.getBoundingClientRect());
   const slide = {
     title: section.querySelector('header').textContent,
     text: body.innerText,
