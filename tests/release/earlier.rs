@@ -59,7 +59,7 @@ fn the_notebooks_of_the_second_version_run() {
     notebooks_run(SECOND);
 }
 
-/// Gives a notebook the current versions, which `check` compares too, and exempts the one corrected result and the
+/// Gives a notebook the current versions, which `check` compares too, and exempts the corrected results and the
 /// pictures that have been redrawn. Their claims must still hold.
 fn prepare_for_check(path: &Path) {
     let read =
@@ -68,9 +68,14 @@ fn prepare_for_check(path: &Path) {
     let mut notebook = read(path);
     notebook["metadata"]["pillars"] = current["metadata"]["pillars"].clone();
     let cells = notebook["cells"].as_array_mut().unwrap().iter_mut();
-    // That fit pooled two backends of an idle system, and blamed a shared resource.
+    let corrected = [
+        // This fit pooled two backends of an idle system, and blamed a shared resource.
+        ("12-your-own-system.ipynb", "haproxy"),
+        // This chart drew a bar for 0.
+        ("09-control.ipynb", "chart-chains"),
+    ];
     let is_corrected =
-        |cell: &Value| path.ends_with("12-your-own-system.ipynb") && cell["id"] == "haproxy";
+        |cell: &Value| corrected.iter().any(|(file, id)| path.ends_with(file) && cell["id"] == *id);
     // Sliders and steppers carry their script, and timelines and histograms have truer descriptions.
     let is_redrawn = |cell: &Value| {
         let outputs = cell["outputs"].to_string();

@@ -54,6 +54,15 @@ impl Names {
         self.shown.iter().map(|(at, _)| *at)
     }
 
+    /// The indexes and the texts of the names, if each is one level line of the usual size.
+    pub fn plain(&self) -> Option<Vec<(usize, String)>> {
+        let plain = |(at, label): &(usize, Label)| match &label.lines[..] {
+            [line] if !self.is_turned && label.size == TEXT => Some((*at, line.clone())),
+            _ => None,
+        };
+        self.shown.iter().map(plain).collect()
+    }
+
     /// The height beyond that of one level line.
     pub fn further(&self) -> i32 {
         let further = |(_, label): &(usize, Label)| match self.is_turned {

@@ -93,7 +93,11 @@ impl<'a> Plot<'a> {
             right: x.last_tick().map_or(0, beyond),
             bottom: UNDER + across.further() + names.as_ref().map_or(0, Names::further),
         };
-        Lettered { x, y, across, up, names, needs }
+        // Plotters can write only plain names.
+        match names.as_ref().and_then(Names::plain) {
+            Some(plain) => Lettered { x: x.named(plain), y, across, up, names: None, needs },
+            None => Lettered { x, y, across, up, names, needs },
+        }
     }
 
     /// Draws the plot and its margins in a part of the area.
@@ -117,9 +121,12 @@ impl<'a> Plot<'a> {
         // Plotters writes one line of each label, at the edge. The other lines stand between it and the plot.
         let (inner_across, outer_across) = across.lines.split_at(across.lines.len() - 1);
         let (outer_up, inner_up) = up.lines.split_at(1);
-        context
-            .configure_mesh()
-            .axis_style(INK.stroke_width(2))
+        let mut mesh = context.configure_mesh();
+        if matches!(self.chart.x.ticks, Ticks::Names(_)) {
+            // Vertical grid lines would only run through the middle of the bars.
+            mesh.disable_x_mesh();
+        }
+        mesh.axis_style(INK.stroke_width(2))
             .bold_line_style(GRID.stroke_width(2))
             .light_line_style(TRANSPARENT)
             .set_all_tick_mark_size(TICK)

@@ -73,6 +73,12 @@ impl Scale {
         Self { ticks, texts, ..*self }
     }
 
+    /// The same axis with these names at whole numbers.
+    pub fn named(&self, names: Vec<(usize, String)>) -> Self {
+        let (ticks, texts) = names.into_iter().map(|(at, name)| (at as f64, name)).unzip();
+        Self { ticks, texts, ..*self }
+    }
+
     /// The last tick and its label.
     pub fn last_tick(&self) -> Option<(f64, String)> {
         self.ticks.last().map(|tick| (*tick, self.label(*tick)))
@@ -103,7 +109,7 @@ impl Scale {
         Self { low, high, ticks, is_limited: true, ..scale }
     }
 
-    /// An axis for names. It has no ticks, because the names may need several lines, and are written apart from it.
+    /// An axis for names. It has no ticks until the plot knows how much room the names have.
     fn of_names(names: &[String]) -> Self {
         let (low, high) = (-0.6, names.len() as f64 - 0.4);
         Self { low, high, log: false, ticks: vec![], texts: vec![], is_limited: false }
