@@ -156,19 +156,41 @@ class Notebook(Lab):
         expect(self.cells.nth(5).locator(".jp-OutputArea-output")).to_have_text(["[70, 7]"])
         self.check(7)
 
-    def test_notebook_7_has_the_marks_and_the_command(self):
-        self.write("seven.ipynb", ["let nodes = 3;", "nodes + 100"])
+    def begin_in_notebook_7(self, name, codes):
+        self.write(name, codes)
         self.page = self.browser.new_page()
         self.addCleanup(self.page.close)
         self.page.set_default_timeout(1e3 * PATIENCE)
-        self.page.goto(f"{self.address}notebooks/seven.ipynb?token={self.token}")
+        self.page.goto(f"{self.address}notebooks/{name}?token={self.token}")
         self.cells = self.page.locator(".jp-Notebook .jp-CodeCell")
+
+    def test_notebook_7_has_the_marks_and_the_command(self):
+        self.begin_in_notebook_7("seven.ipynb", ["let nodes = 3;", "nodes + 100"])
         expect(self.page.locator(".pillars-notebook")).to_have_count(1)
         self.result(1, "103")
         self.retype(0, "let nodes = 4;")
         self.check(2, 0, 1)
         self.result(1, "104")
         self.check(2)
+
+    def test_notebook_7_without_the_extension_runs_cells_and_warns(self):
+        config = self.folder / "JUPYTER_CONFIG_DIR/labconfig/page_config.json"
+        config.parent.mkdir(parents=True)
+        config.write_text('{"disabledExtensions": {"pillars-notebook": true}}')
+        self.addCleanup(config.unlink)
+        self.begin_in_notebook_7("without.ipynb", ["let nodes = 3;", "let links = nodes * nodes;", "links"])
+        outputs = self.cells.last.locator(".jp-OutputArea-output")
+        expect(self.page.locator('.jp-Notebook-ExecutionIndicator[data-status="idle"]')).to_have_count(1)
+        self.choose("Run", "Run All Cells")
+        expect(outputs).to_have_text(["9"])
+
+        self.retype(0, "let nodes = 4;")
+        for at in (0, 2):
+            self.press(at, "Control+Enter")
+        expect(outputs).to_contain_text(["stale: `links` was made with an outdated `nodes`", "9"])
+        expect(self.page.locator(".pillars-notebook, .pillars-mark")).to_have_count(0)
+        self.choose("Run", "Run All Cells")
+        expect(outputs).to_have_text(["16"])
 
     def test_another_kernel_hears_nothing_and_gets_no_command(self):
         kernelspec = {"name": "python3", "display_name": "Python 3", "language": "python"}
