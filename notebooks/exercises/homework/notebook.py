@@ -49,7 +49,7 @@ def answer_cells(name: str, points: int, starter: str, solution: Answers | None)
         lines = [f"let {it} = {json.dumps(solution[it])};".replace("\\n", "\n") for it in variables]
         starter = "\n".join(lines) or solution.text("code")
     yield known(new_code_cell(starter), name, is_answer=True)
-    comment = "// These values are graded." if variables else "// The code of the cell above is graded."
+    comment = "// These values are graded." if variables else "// The code in the answer cell is graded."
     prints = [f'println!("{it} = {{{it}:?}}");' for it in variables]
     yield known(new_code_cell("\n".join([comment, *prints])), f"{name}-points", points)
 
