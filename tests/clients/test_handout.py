@@ -36,6 +36,7 @@ class Handout(Exporting):
             new_markdown_cell(f"**P1. Waits.** Asked.\n{fold('Hint', 'Nudged.')}\n{fold('A solution', 'Solved.')}"),
             code("worked();", "solution"),
             new_markdown_cell(f"**P2. Loads.** Last. {fold('Hint', 'Pushed.')} {fold('Why?', 'Because.')}"),
+            new_markdown_cell(f"**P3.** <details>Solved.</details> {fold('Hint and solution', 'Solved.')}"),
         ]
         return new_notebook(cells=cells)
 

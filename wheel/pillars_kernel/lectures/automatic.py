@@ -44,10 +44,10 @@ def code_parts(cell: Any) -> Iterator[Any]:
 
 def text_parts(cell: Any) -> Iterator[Any]:
     texts = sentences_joined(paragraphs(cell.source))
-    is_problem = any(fold and "The answer" not in fold[1] for fold in map(FOLD.fullmatch, texts))
+    is_problem = any(fold and not answers_prediction(fold) for fold in map(FOLD.fullmatch, texts))
     for text in texts:
         part = typed(text_cell(text, cell), "notes")
-        if (fold := FOLD.fullmatch(text)) and "The answer" in fold[1]:
+        if (fold := FOLD.fullmatch(text)) and answers_prediction(fold):
             yield typed(text_cell("\n\n".join(["**The answer**", *paragraphs(fold[2])[:1]]), cell), "subslide")
         elif not is_problem and SHOWN.search(text):
             typed(part, "subslide")
@@ -56,6 +56,10 @@ def text_parts(cell: Any) -> Iterator[Any]:
         yield part
         if text.startswith("**Predict") and not is_problem:
             yield from choices(cell)
+
+
+def answers_prediction(fold: re.Match[str]) -> bool:
+    return "The answer" in (fold[1] or "")
 
 
 def sentences_joined(texts: list[str]) -> list[str]:

@@ -7,7 +7,7 @@ from nbformat.v4 import new_markdown_cell
 
 FENCE = re.compile(r"\s*(`{3,}|~{3,})(?!.*`)")
 HEADING = re.compile(r"(#{1,6}) +(.*)")
-FOLD = re.compile(r"<details[^>]*>\s*<summary[^>]*>(.*?)</summary>(.*)</details>", re.DOTALL)
+FOLD = re.compile(r"<details[^>]*>\s*(?:<summary[^>]*>(.*?)</summary>)?(.*)</details>", re.DOTALL)
 
 
 def paragraphs(text: str) -> list[str]:
@@ -36,7 +36,7 @@ def paragraphs(text: str) -> list[str]:
 
 
 def folds_in(text: str) -> list[re.Match[str]]:
-    """The outermost folds, each with its summary and its content."""
+    """The outermost folds, each with its summary, if it has one, and its content."""
     found, starts = [], []
     for tag in re.finditer("<details|</details>", text):
         if tag[0] == "<details":

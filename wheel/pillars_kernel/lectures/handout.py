@@ -63,13 +63,13 @@ class Appendix:
             if name := HEADING.match(text) or LABEL.match(text):
                 self.label = name.groups()[-1].rstrip(".")
             for fold in [] if FENCE.match(text) else folds_in(text):
-                cell.source = cell.source.replace(fold[0], self.take_fold(fold[1], fold[2].strip(), cell), 1)
+                cell.source = cell.source.replace(fold[0], self.take_fold(fold[1] or "", fold[2].strip(), cell), 1)
         return [cell] if cell.source.strip() else []
 
     def take_fold(self, summary: str, content: str, cell: Any) -> str:
         # The text goes on from the answer to a prediction.
         if "<b>The answer</b>" in summary:
             return "**The answer.**" + (" " if content[:1].isalnum() else "\n\n") + content
-        is_hint = re.search(r"\bhints?\b", summary, re.IGNORECASE)
+        is_hint = re.search(r"(?i)\bhints?\b", summary) and not re.search("(?i)solution|answer", summary)
         (self.hints if is_hint else self.solutions).append(text_cell(f"### {self.label}\n\n{content}", cell))
         return summary if summary.endswith("?") else ""
