@@ -14,6 +14,7 @@ import nbformat
 import pexpect
 import pypandoc
 import pyte
+from nbconvert.preprocessors import CoalesceStreamsPreprocessor
 
 ROOT = pathlib.Path(__file__).parents[2]
 CHAPTERS = sorted((ROOT / "notebooks").glob("*.ipynb"))
@@ -30,6 +31,12 @@ BROWSERS = ("chromium", "chromium-browser", "google-chrome")
 def tool(*words, cwd=None, **env):
     return subprocess.run([sys.executable, "-m", *map(str, words)], cwd=cwd, env={**os.environ, **env},
                           capture_output=True, text=True, timeout=3000)
+
+
+def outputs(path):
+    """With adjacent pieces of a stream joined: where one message ends depends on timing, and papermill keeps each."""
+    notebook, _ = CoalesceStreamsPreprocessor().preprocess(nbformat.read(path, 4), {})
+    return [cell.outputs for cell in notebook.cells if cell.cell_type == "code"]
 
 
 class Tools(unittest.TestCase):
@@ -76,7 +83,6 @@ class Tools(unittest.TestCase):
             out = self.folder / chapter.name
             # Some chapters read data beside them.
             self.passes("papermill", "--no-progress-bar", "--cwd", chapter.parent, chapter, out)
-            outputs = lambda path: [cell.outputs for cell in nbformat.read(path, 4).cells if cell.cell_type == "code"]
             self.assertEqual(outputs(out), outputs(chapter))
 
 
