@@ -111,6 +111,15 @@ class Wheel(unittest.TestCase):
             self.assertEqual([it in page for it in ("MathJax.startup", "mermaid.run", "Reveal.initialize")], [True, True, kind == "slides"])
             self.assertNotIn('<script src="http', page)
 
+    def test_nbconvert_prints_a_handout(self):
+        chapter = self.sources / "notebooks/00-pillars.ipynb"
+        self.runs(self.python, "-m", "nbconvert", "--to", "pillars-handout", "--output-dir", self.folder, chapter)
+        self.assertIn(b"/StructTreeRoot", (self.folder / "00-pillars.pdf").read_bytes())
+
+    def test_homework_asks_for_a_checkout(self):
+        with self.assertRaisesRegex(AssertionError, "has no homework, .* in a checkout"):
+            self.runs(self.python.with_name("pillars"), "homework", "assign", "course")
+
     def test_a_book_without_its_extra_names_the_extra(self):
         with self.assertRaisesRegex(AssertionError, r"\Abook: .* pillars-kernel\[book\]\n\Z"):
             self.runs(self.python.with_name("pillars"), "book")
