@@ -50,7 +50,7 @@ class Lecturer(User):
             expect(page.locator("mjx-mfrac")).to_be_visible()
             expect(page.get_by_alt_text("The wait grows steeply")).to_be_visible()
             page.get_by_role("link", name="Slides").click()
-            expect(page.locator(".reveal.ready h1")).to_be_visible()
+            expect(page.locator(".reveal.ready .frame h1")).to_be_visible()
             page.keyboard.press("Space")
             expect(page.locator(".present .present mjx-container[display] > svg")).to_be_visible()
             self.assertEqual(faults, [])
