@@ -48,8 +48,11 @@ fn a_cell_compiles_links_and_runs() {
     rustc.args(["--edition", "2024", "-Cdebuginfo=0"]).args(library.rustc_flags());
     let compiled = rustc.arg("-o").arg(&program).arg(&source).output().unwrap();
     assert!(compiled.status.success(), "{}", String::from_utf8_lossy(&compiled.stderr));
-    // Nothing but the flags may be needed to find the libraries.
-    let ran = Command::new(&program).env_remove("LD_LIBRARY_PATH").output().unwrap();
+    // The flags alone must lead to the libraries, even if the environment offers another build.
+    let other = dir.join("other");
+    fs::create_dir(&other).unwrap();
+    fs::write(other.join(library.file().file_name().unwrap()), "another build").unwrap();
+    let ran = Command::new(&program).env("LD_LIBRARY_PATH", other).output().unwrap();
     fs::remove_dir_all(&dir).unwrap();
     assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
     assert!(String::from_utf8_lossy(&ran.stdout).ends_with("3\n"));

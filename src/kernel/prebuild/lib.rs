@@ -126,9 +126,7 @@ impl Library {
             format!("--extern={CRATE}={}", self.file().display()),
             "-Cprefer-dynamic".to_owned(),
         ];
-        for dir in [self.dir(), self.std_dir()] {
-            flags.push(format!("-Clink-arg=-Wl,-rpath,{}", dir.display()));
-        }
+        flags.extend(System::HOST.search_flags(&[self.dir(), self.std_dir()]));
         flags
     }
 
