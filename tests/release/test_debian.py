@@ -9,6 +9,9 @@ from user import CHAPTER, WHEELS
 
 SUITE = "bookworm"
 
+# Its compiled cells must find polars without the folder in which they were built.
+WITH_POLARS = "12b-real-systems.ipynb"
+
 # In a mount namespace, so that the mounts end with the shell.
 ENTER = """
 mkdir "$1/wheels" && mount --bind "$2" "$1/wheels" && mount -t proc proc "$1/proc" && mount --rbind /dev "$1/dev" &&
@@ -21,6 +24,7 @@ for program in cc ld rustc; do if command -v $program; then exit 1; fi; done
 python3 -m venv jupyter
 jupyter/bin/pip install --no-index --no-deps /wheels/*.whl
 jupyter/bin/pillars check jupyter/share/pillars/source/notebooks/{CHAPTER}
+jupyter/bin/pillars run jupyter/share/pillars/source/notebooks/{WITH_POLARS}
 jupyter/share/pillars/rust/bin/cargo --version
 printf '```rust\\nassert_eq!(df!("a" => [1, 2, 3])?.height(), 3);\\n```\\n' > frame.md
 jupyter/bin/pillars run frame.md
@@ -28,7 +32,7 @@ jupyter/bin/pillars run frame.md
 
 
 class MinimalDebian(unittest.TestCase):
-    def test_a_chapter_and_a_new_cell_with_a_data_frame_run(self):
+    def test_chapters_and_a_new_cell_with_a_data_frame_run(self):
         self.assertEqual(os.geteuid(), 0, "debootstrap needs root")
         with tempfile.TemporaryDirectory() as root:
             for command in (

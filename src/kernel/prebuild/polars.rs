@@ -115,6 +115,8 @@ fn make_link(dir: &Path, toolchain: &Toolchain) -> Result<Vec<String>, LibraryEr
         .arg("-Clink-arg=-Wl,--no-as-needed")
         .arg(format!("-Clink-arg={}", dir.join(System::HOST.library_name(POLARS)).display()))
         .arg("-Clink-arg=-Wl,-rpath,$ORIGIN")
+        // Without a name, cells would record the stub's path, and those in a wheel would load on no other machine.
+        .arg(format!("-Clink-arg=-Wl,-soname,{name}"))
         .arg(&source)
         .output()
         .map_err(|error| {
