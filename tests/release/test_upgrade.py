@@ -85,4 +85,5 @@ class FromTheThirdVersion(FromTheFirstVersion):
         self.runs(self.pillars, "new", ".", cwd=repository)
         self.runs(PYTHON, "publish.py", "--accept", cwd=repository)
         self.assertEqual((repository / "publish.py").read_bytes(), script)
-        self.assertIn("Reveal.initialize", (repository / "site/notebooks/01-queueing.slides.html").read_text())
+        # The address that the earlier version gave to a copy of a chapter, which students may have bookmarked.
+        self.assertIn("Reveal.initialize", (repository / "site/notebooks/01-queueing-2.slides.html").read_text())
