@@ -8,9 +8,5 @@
     }
   };
   // The page changes its size when a fold opens, a figure is replaced, or the window changes.
-  let timer = 0;
-  new ResizeObserver(() => {
-    clearTimeout(timer);
-    timer = setTimeout(mark, 100);
-  }).observe(document.querySelector("article, main") ?? document.body);
+  new ResizeObserver(mark).observe(document.querySelector("article, main") ?? document.body);
 }

@@ -20,6 +20,11 @@ from test_second_run import outputs
 AXE = ROOT / ".ci/javascript/node_modules/axe-core/axe.min.js"
 VIOLATIONS = """axe.run({runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'], resultTypes: ['violations']})
   .then(it => it.violations.flatMap(rule => rule.nodes.map(node => `${rule.id}: ${node.html.slice(0, 150)}`)))"""
+# Waits for the formulas, and then for a whole frame, in which the page notices what scrolls.
+DRAWN = """async () => {
+  await window.MathJax?.startup?.promise;
+  await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));
+}"""
 PHONE = {"viewport": {"width": 375, "height": 740}, "has_touch": True, "is_mobile": True}
 # The goal of chapter 5a's board is out of reach until its reader breaks the code.
 BOARDS = [
@@ -265,6 +270,7 @@ class Touch(Reader):
                 if name == "index.html":
                     Board(page, "board-stale").start()
                 page.wait_for_timeout(300)
+                page.evaluate(DRAWN)
                 page.evaluate(AXE.read_text())
                 self.assertEqual(page.evaluate(VIOLATIONS), [])
 
