@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 use std::time::{Duration, SystemTime};
 
 use crate::cargo::Built;
@@ -59,6 +60,10 @@ pub(crate) fn install(
     built: Built,
     finish: Finish,
 ) -> Result<(), LibraryError> {
+    // Threads take turns, because the temporary folder is named after the process.
+    static TURN: Mutex<()> = Mutex::new(());
+    let _turn = TURN.lock();
+
     let libraries = shelf.dir()?;
     let beside = Scratch(libraries.join(format!(".new-{fingerprint}-{}", std::process::id())));
     fs::create_dir_all(&beside.0).map_err(file_error("create", &beside.0))?;
@@ -107,6 +112,8 @@ pub(crate) fn prune(shelf: &Shelf, current: &str) {
 /// Hard-links a file if its name contains a hash, and copies it otherwise. Linking is safe because cargo replaces such
 /// files instead of writing into them. The library itself has no hash in its name, so it is copied.
 fn link_or_copy(file: &Path, copy: &Path) -> io::Result<()> {
+    // An interrupted installation may have left a link here, and a copy onto that would empty the file itself.
+    let _ = fs::remove_file(copy);
     let has_hash = file.file_stem().is_some_and(|name| name.to_string_lossy().contains('-'));
     if has_hash && fs::hard_link(file, copy).is_ok() {
         return Ok(());
@@ -136,5 +143,19 @@ struct Scratch(PathBuf);
 impl Drop for Scratch {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_that_is_installed_twice_keeps_its_content() {
+        let folder = tempfile::tempdir().unwrap();
+        let [file, copy] = ["lib-1.rlib", "copy"].map(|name| folder.path().join(name));
+        fs::write(&file, "code").unwrap();
+        (0..2).for_each(|_| link_or_copy(&file, &copy).unwrap());
+        assert_eq!(fs::read_to_string(file).unwrap(), "code");
     }
 }
