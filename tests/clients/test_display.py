@@ -156,7 +156,7 @@ class Display(unittest.TestCase):
         self.assertEqual(asked, [{"prompt": "your name: ", "password": False}, {"prompt": "word: ", "password": True}])
         self.assertEqual(self.value("(&name, &word)"), '("Ada é", "secret")')
         reply, _ = self.run_cell("std::process::abort()", allow_stdin=True, stdin_hook=answer)
-        self.assertIn("were restored", reply["evalue"])
+        self.assertIn("were computed again", reply["evalue"])
         self.assertEqual(self.value("(&name, &word)"), '("Ada é", "secret")')
         self.assertEqual(len(asked), 2)
 

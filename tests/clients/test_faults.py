@@ -157,7 +157,7 @@ def late_thread(kernel):
 def closed(kernel):
     code = "use std::os::fd::FromRawFd; drop(unsafe { std::fs::File::from_raw_fd(1) });"
     reply, _ = kernel.run(code)
-    assert reply["status"] == "error" and "restored" in reply["evalue"], reply
+    assert reply["status"] == "error" and "computed again" in reply["evalue"], reply
     assert kernel.text('println!("again");') == "again\n"
 
 
@@ -289,7 +289,7 @@ def runner_killed(kernel):
     os.kill(runner, signal.SIGKILL)
     time.sleep(0.2)
     reply, _ = kernel.run("kept.len()")
-    assert reply["status"] == "error" and "`kept` was restored" in reply["evalue"], reply
+    assert reply["status"] == "error" and "`kept` was computed again" in reply["evalue"], reply
 
 
 @fault("a restart in place, asked for or forced", "the same ports, a session anew")

@@ -380,7 +380,7 @@ class Promises(unittest.TestCase):
         for name, code in cases.items():
             with self.subTest(name):
                 told = self.interrupted(f'println!("begun"); kept4.push(3); {{ {code} }}')
-                self.assertIn("`kept4` was restored", told)
+                self.assertIn("`kept4` was computed again", told)
                 self.assertEqual(self.value("&kept4"), "[1, 2]")
 
     def test_a_crash_names_the_signal_and_the_kernel_goes_on(self):

@@ -94,17 +94,17 @@ let n = {{
             # Not by the manager, which counts its messages from 0 as the client does: their ids would be the same.
             self.client.control_channel.send(self.client.session.msg("interrupt_request", {}))
             time.sleep(0.02)
-        self.assertIn("`kept` was restored", reply()["evalue"])
+        self.assertIn("`kept` was computed again", reply()["evalue"])
         self.assertEqual(self.value("kept"), "1")
 
     def test_an_older_value_does_not_come_back_for_the_latest(self):
         count = "static N: std::sync::Mutex<usize> = std::sync::Mutex::new(0);"
         cases = [
             (["let x = 1;", ":once\nlet x = 42;"], "lost: `x`"),
-            (["let a = 7; let x = 1;", ':once\nlet x = String::from("s");', "let y = x.len();"], "`a` was restored.*lost: `x`, `y`"),
+            (["let a = 7; let x = 1;", ':once\nlet x = String::from("s");', "let y = x.len();"], "`a` was computed again.*lost: `x`, `y`"),
             (["static N: std::sync::atomic::AtomicU32 = std::sync::atomic::AtomicU32::new(0);",
               "let id = N.fetch_add(1, std::sync::atomic::Ordering::SeqCst);", "let id = N.fetch_add(1, std::sync::atomic::Ordering::SeqCst);",
-              "assert_eq!(id, 1);"], "`id` was restored"),
+              "assert_eq!(id, 1);"], "`id` was computed again"),
             (["let log = std::cell::RefCell::new(vec![0]);", ":once\nlog.borrow_mut().push(1);"], "other values: `log`"),
             (["struct Store(std::sync::Mutex<Vec<i32>>);", "let store = Store(Default::default());",
               ":once\nstore.0.lock().unwrap().push(1);"], "other values: `store`"),
@@ -147,7 +147,7 @@ let n = {{
         self.assertEqual(reply()["ename"], "Interrupted")
         self.client.session.message_count += 10  # the manager has used these numbers
         reply, *_ = self.run_cell("std::process::abort();")
-        self.assertIn("`data` was restored", reply["evalue"])
+        self.assertIn("`data` was computed again", reply["evalue"])
 
     def test_a_file_that_a_cell_includes_is_read_each_time(self):
         file = self.folder / "text"
@@ -221,7 +221,7 @@ let n = {{
                 time.sleep(1)
                 reply, *_ = self.run_cell("kept + 1")
                 self.assertEqual(reply["ename"], "Crashed")
-                self.assertRegex(reply["evalue"], "`kept` was restored.*lost: `thread`")
+                self.assertRegex(reply["evalue"], "`kept` was computed again.*lost: `thread`")
                 time.sleep(1)
                 self.assertEqual(self.value("kept + 1"), "2")
 
@@ -230,7 +230,7 @@ let n = {{
         self.run_cell(f"struct Config {{ n: u32 }} fn begins() -> u32 {{ std::thread::spawn(|| {{ {wait} }}); 1 }}")
         self.run_cell("let config = Config { n: 1 };")
         # The second cannot be told from one that only uses the type, until the thread comes back with it.
-        for cell, told in [("begins();", "`config` was restored"), ("let begun = begins();", "`config` was restored.*lost: `begun`")]:
+        for cell, told in [("begins();", "`config` was computed again"), ("let begun = begins();", "`config` was restored.*lost: `begun`")]:
             with self.subTest(cell):
                 self.run_cell(cell)
                 time.sleep(1)
@@ -241,7 +241,7 @@ let n = {{
     def test_a_readers_rule_that_crashes_in_a_simulation_costs_no_variables(self):
         self.run_cell("let kept = 1; let rule = LoadBalancingPolicy::custom(|_, _| std::process::abort());")
         reply, *_ = self.run_cell("Balancer::memoryless(0.5, 4).policy(rule.clone()).simulate(Trials::new(4, 100))")
-        self.assertRegex(reply["evalue"], "`kept`, `rule` were restored")
+        self.assertRegex(reply["evalue"], "`kept`, `rule` were computed again")
         # But a thread that crashes in one is not brought back.
         self.run_cell("""let worker = std::thread::spawn(|| {
             std::thread::sleep(std::time::Duration::from_millis(300));
@@ -322,7 +322,7 @@ let n = {{
         self.assertEqual(reply()["ename"], "Interrupted")
         self.client.session.message_count += 10
         reply, *_ = self.run_cell("std::process::abort();")
-        self.assertIn("`data` was restored", reply["evalue"])
+        self.assertIn("`data` was computed again", reply["evalue"])
 
     def test_cells_compile_when_the_folder_for_work_was_cleared(self):
         if not pathlib.Path("/dev/shm").is_dir() or "TMPDIR" in os.environ:

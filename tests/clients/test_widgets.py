@@ -168,7 +168,7 @@ class Widgets(OneKernel):
                 # The second time they are as they were: nobody has moved a slider since.
                 for told in (f"; changes by sliders and widgets were not repeated, so these variables may have other values: {changed}", ""):
                     error = self.run_cell("std::process::abort();")[-1]["content"]
-                    self.assertRegex(error["evalue"], f"`own`[^;]* restored to [^;]* before the cell, in [^;]*{told}; for this, ")
+                    self.assertRegex(error["evalue"], f"`own`[^;]* computed again, in [^;]*{told}; for this, ")
                 # The front end shows the first at 7, and here it would be at 0.
                 (closed,) = self.until_idle(self.move(second, value=4))
                 self.assertEqual((closed["msg_type"], closed["content"]["comm_id"]), ("comm_close", second))

@@ -58,6 +58,30 @@ fn a_cell_compiles_links_and_runs() {
     assert!(String::from_utf8_lossy(&ran.stdout).ends_with("3\n"));
 }
 
+/// An auto trait holds only if it holds for every part of a type, and never for a trait object.
+#[test]
+fn the_types_that_count_as_plain_data_hide_no_state() {
+    const PROBE: &str = "#![feature(auto_traits, negative_impls)]
+        auto trait Data {}
+        impl<T: ?Sized> !Data for std::cell::UnsafeCell<T> {}
+        impl<T: ?Sized + Data> Data for std::sync::Arc<T> {}
+        fn probe<T: Data>() {}";
+    let (library, dir) = (library(), tempfile::tempdir().unwrap());
+    let errors = |types: &[&str]| {
+        let text = format!("{PROBE} fn main() {{ probe::<({},)>() }}", types.join(", "));
+        fs::write(dir.path().join("probe.rs"), text).unwrap();
+        let mut rustc = Command::new(&library.toolchain().rustc);
+        rustc.args(["--edition=2024", "--emit=metadata", "-Awarnings", "probe.rs"]);
+        rustc.args(library.rustc_flags()).env("RUSTC_BOOTSTRAP", "1").current_dir(&dir);
+        String::from_utf8(rustc.output().unwrap().stderr).unwrap()
+    };
+
+    assert_eq!(errors(&pillars_engine::kinds::LIBRARY_DATA), "");
+    for hiding in ["pillars::real::Relay", "pillars::work::LoadBalancingPolicy"] {
+        assert!(errors(&[hiding]).contains("E0277"), "{hiding}");
+    }
+}
+
 /// `src/library/pillars/warm.rs` has an instance for `String`, but none for `i8`.
 #[test]
 fn a_cell_uses_the_librarys_instances_of_generics() {

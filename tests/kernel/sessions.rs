@@ -10,8 +10,12 @@ use pillars_engine::Rust;
 use pillars_jupyter::{Cell, CellNumber, Interpreter};
 use shown::{Shown, plain};
 
-const SESSIONS: [&str; 3] =
-    [include_str!("sessions.txt"), include_str!("variables.txt"), include_str!("edits.txt")];
+const SESSIONS: [&str; 4] = [
+    include_str!("sessions.txt"),
+    include_str!("variables.txt"),
+    include_str!("edits.txt"),
+    include_str!("recovery.txt"),
+];
 
 /// Engines that share the work.
 const ENGINES: usize = 2;

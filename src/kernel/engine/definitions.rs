@@ -9,6 +9,7 @@
 //!   the statics of a cell that runs again start afresh.
 //! - An import that is used without being named, such as a trait, counts for definitions that are made after it (`scopes`).
 
+mod content;
 mod crates;
 mod definition;
 mod expansion;

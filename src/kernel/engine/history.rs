@@ -59,8 +59,10 @@ pub struct History {
     pub groups: Vec<Arc<Group>>,
     /// Variables that have ended or are shadowed, but may still be borrowed.
     pub former: BTreeMap<Id, Variable>,
-    /// The keys of the values that are to be dropped, in order.
-    pub unused: Vec<String>,
+    /// The values that are to be dropped, in order.
+    pub unused: Vec<Id>,
+    /// The values that a crash has lost. They must never be dropped.
+    pub lost: BTreeSet<Id>,
 }
 
 impl History {

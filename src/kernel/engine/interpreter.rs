@@ -1,4 +1,4 @@
-//! The interpreter: compiles and runs each cell, and restores the session if the process that runs cells dies.
+//! The interpreter: compiles and runs each cell, and recovers the session if the process that runs cells dies.
 
 mod closing;
 pub mod commands;
@@ -7,9 +7,10 @@ mod faults;
 mod lifetimes;
 mod load;
 mod locations;
+mod logging;
 mod notices;
 mod polars;
-mod restore;
+mod replay;
 mod run;
 mod settings;
 mod shell;
@@ -31,8 +32,9 @@ use crate::parse::{Split, habits, has_word};
 use crate::prepare::{Prepared, Unprepared, prepare};
 use crate::process::Child;
 use crate::read::read;
+use crate::recovery::log::{Log, Replay};
+use crate::session::SessionState;
 use crate::session::notebook::{Entry, Text};
-use crate::session::{Log, Replay, SessionState};
 use crate::statements::Program;
 use crate::types::Types;
 pub use load::{LeftOut, left_out, with_loaded};
@@ -336,7 +338,7 @@ impl Rust {
         status::while_compiling(io, || {
             let prepared = prepare(parts, cell, &self.session, compiler)?;
             let Some(program) = &prepared.plan.program else { return Ok(prepared) };
-            let builds = self.log.quick_builds(&program.source, &program.handed);
+            let builds = self.log.quick_builds(&program.source, &program.access);
             let reads_clock = |word: &&str| {
                 has_word(&cell.code, word)
                     || prepared.session.definitions.mention(&program.source.needs, word)

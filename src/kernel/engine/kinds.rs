@@ -61,20 +61,60 @@ pub fn blocked_by(type_name: &str, statement: &str) -> Vec<String> {
     calls.flatten().collect()
 }
 
-/// How the names of generic types with interior mutability end, and the other words that occur in such types.
+/// What the values of a type contain.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Content {
+    /// Plain data. It changes only through `mut`, has no state in common with anything, and dropping it only frees memory.
+    Data,
+    /// Something that is meant to change without `mut`, such as a `Cell`, a lock or a channel.
+    Shared,
+    /// Anything, as far as the type tells: a closure, a trait object, a type with a destructor, most types of other crates.
+    #[default]
+    Unknown,
+}
+
+/// The library's types that are plain data. `tests/kernel/prebuilt.rs` has the compiler confirm that.
+pub const LIBRARY_DATA: [&str; 12] = [
+    "pillars::chart::Chart",
+    "pillars::chart::HeatMap",
+    "pillars::experiment::Sweep",
+    "pillars::prelude::Distribution",
+    "pillars::prelude::Estimate",
+    "pillars::prelude::Estimates",
+    "pillars::prelude::Histogram",
+    "pillars::prelude::Measured",
+    "pillars::prelude::Rng",
+    "pillars::prelude::Scenario",
+    "pillars::prelude::Theory",
+    "pillars::prelude::Trials",
+];
+
+/// Whether the type with this path is plain data if its arguments are. A bare name is taken for that of the prelude.
+pub fn is_data(path: &str) -> bool {
+    const STANDARD: &str = "bool char f32 f64 i8 i16 i32 i64 i128 isize u8 u16 u32 u64 u128 usize str \
+        BTreeMap BTreeSet BinaryHeap Box Duration HashMap HashSet Instant LinkedList Option Ordering Path PathBuf \
+        Range RangeInclusive Result Reverse SocketAddr String SystemTime Vec VecDeque";
+    match path.rsplit_once("::") {
+        Some((_, name)) if path.starts_with("std::") => has_word(STANDARD, name),
+        Some(_) => LIBRARY_DATA.contains(&path),
+        None => {
+            has_word(STANDARD, path)
+                || LIBRARY_DATA.iter().any(|it| it.rsplit("::").next() == Some(path))
+        }
+    }
+}
+
+/// How the names of generic types with interior mutability end.
 const CELLS: [&str; 5] = ["Cell", "Mutex", "RwLock", "OnceLock", "LazyLock"];
-const OTHER_SHARED: [&str; 2] = ["Atomic", "mpsc"];
 
 /// Whether a word names a standard type with interior mutability, or its module.
 pub fn is_shared(word: &str) -> bool {
+    let is_atomic = |rest: &str| {
+        ["", "Bool", "Isize", "Ptr", "Usize"].contains(&rest) || rest.ends_with(char::is_numeric)
+    };
     CELLS.iter().any(|end| word.ends_with(end))
-        || OTHER_SHARED.iter().any(|it| word.starts_with(it))
-}
-
-/// Whether a text has a standard type with interior mutability.
-pub fn has_interior_mutability(text: &str) -> bool {
-    CELLS.iter().any(|end| text.contains(&format!("{end}<")))
-        || OTHER_SHARED.iter().any(|it| text.contains(it))
+        || word == "mpsc"
+        || word.strip_prefix("Atomic").is_some_and(is_atomic)
 }
 
 /// Whether a value of this type may hold a reference.
@@ -133,3 +173,22 @@ pub fn drop_noticed_by(name: &str) -> &'static [&'static str] {
         _ => &[],
     }
 }
+
+/// Words of code that may have effects, for code that has not been watched while it ran.
+pub const EFFECTS: [&str; 15] = [
+    "Command",
+    "File",
+    "OpenOptions",
+    "Recorder",
+    "Relay",
+    "TcpListener",
+    "TcpStream",
+    "UdpSocket",
+    "UnixStream",
+    "exchange",
+    "free_port",
+    "fs",
+    "save",
+    "write_csv",
+    "write_parquet",
+];

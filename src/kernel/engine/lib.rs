@@ -1,7 +1,7 @@
 //! Compiles and runs cells. [`Rust`] is the interpreter behind the kernel. It calls rustc and a linker directly, compiles
 //! against the prebuilt [`library`], and runs cells in a child process that is linked to that library. This crate uses no
-//! sockets, and does not itself depend on the library for cells. After a crash, `interpreter/restore.rs` restores the
-//! variables by running the earlier cells again.
+//! sockets, and does not itself depend on the library for cells. After a crash, `recovery.rs` says which
+//! variables can be computed again.
 //!
 //! ```no_run
 //! // A kernel for Rust: what `pillars kernel` is.
@@ -30,6 +30,7 @@ mod plain;
 pub mod polars;
 mod prepare;
 mod read;
+mod recovery;
 mod scratch;
 mod session;
 mod settle;

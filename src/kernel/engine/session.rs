@@ -1,15 +1,13 @@
 //! The state of a session: the variables and their types, and why earlier variables no longer exist.
 
 mod groups;
-mod log;
 pub mod notebook;
 pub mod recipes;
 
-pub use self::log::{Log, Replay, Step};
 use crate::definitions::{Definitions, Scope};
 use crate::history::{Group, History};
-use crate::kinds::{GUARDS, OF_THREADS, has_interior_mutability, is_opaque, is_shared};
-use crate::parse::{Item, Kind, Split, has_word, words};
+use crate::kinds::{Content, GUARDS};
+use crate::parse::{Split, has_word};
 use crate::polars;
 use crate::step::Step as Statement;
 use crate::variable::{Nature, Variable, Variables};
@@ -140,60 +138,38 @@ impl SessionState {
         self.vacant.extend(vacant.map(|text| (name.to_owned(), text)));
     }
 
-    /// Whether a cell can change this variable, because it is `mut`, has interior mutability, or may borrow mutably.
+    /// What a variable contains.
+    pub fn content(&self, variable: &Variable) -> Content {
+        self.definitions.content(&variable.type_name)
+    }
+
+    /// Whether a variable is meant to be changed: it is `mut`, has interior mutability, or may borrow mutably.
     pub fn is_changeable(&self, name: &String) -> bool {
-        let is_changeable = |it: &Variable| {
-            let is_shared = it.type_name.starts_with('&')
-                && !it.type_name.contains(['{', '\''])
-                && !it.type_name.contains("mut ");
-            it.mutable || it.is_tied() && !is_shared || self.is_shared_mutably(&it.type_name)
-        };
-        self.variables.get(name).is_some_and(is_changeable)
-    }
-
-    /// The state that a callback, such as a slider's handler, can change without taking any variable: the variables with
-    /// interior mutability, and [`STATICS`].
-    pub fn shared(&self) -> BTreeSet<String> {
-        let shared = self.variables.iter().filter(|(_, it)| self.is_shared_mutably(&it.type_name));
-        shared.map(|(name, _)| name.clone()).chain([STATICS.to_owned()]).collect()
-    }
-
-    /// Whether a value of this type may have interior mutability.
-    pub fn is_shared_mutably(&self, type_name: &str) -> bool {
-        let is_of_reader = !Definitions::crates_of(type_name).is_empty();
-        has_interior_mutability(type_name)
-            || is_of_reader && has_interior_mutability(&self.definitions.source())
-    }
-
-    /// Whether a value of this type is known to change without `mut`. If the type hides that, its statement's `code` tells.
-    pub fn changes_without_mut(&self, type_name: &str, code: &str) -> bool {
-        let is_shared_type = |(_, item): (_, &Item)| {
-            item.kind == Kind::Type && has_interior_mutability(&item.piece.text)
-        };
-        has_interior_mutability(type_name)
-            || type_name.contains("mut ") && !is_opaque(type_name)
-            || self.definitions.has_part(type_name, &is_shared)
-            || is_opaque(type_name) && words(code).iter().any(|word| is_shared(word))
-            || has_word(type_name, "dyn") && self.definitions.items().any(is_shared_type)
-    }
-
-    /// The variables that are, or contain, a type with one of these names.
-    pub fn holding(&self, types: &[&str]) -> BTreeSet<String> {
-        let holds = |it: &Variable| {
-            types.iter().any(|name| has_word(&it.type_name, name))
-                || self.definitions.is_made_of(&it.type_name, types)
-        };
-        self.variables.iter().filter(|(_, it)| holds(it)).map(|(name, _)| name.clone()).collect()
-    }
-
-    /// Whether a variable may have state in common with another, or with a thread.
-    pub fn is_entangled(&self, name: &String) -> bool {
-        self.variables.get(name).is_some_and(|Variable { type_name, .. }| {
-            self.is_shared_mutably(type_name) || OF_THREADS.iter().any(|it| has_word(type_name, it))
+        self.variables.get(name).is_some_and(|it| match self.content(it) {
+            Content::Data => it.mutable,
+            Content::Shared => true,
+            Content::Unknown => it.mutable || it.is_tied(),
         })
     }
 
-    /// The variables that hold a lock, or a borrow of a `RefCell`.
+    /// Whether a variable is, or contains, a type with one of these names.
+    pub fn holds(&self, variable: &Variable, types: &[&str]) -> bool {
+        types.iter().any(|name| has_word(&variable.type_name, name))
+            || self.definitions.is_made_of(&variable.type_name, types)
+    }
+
+    /// The variables that do.
+    pub fn holding(&self, types: &[&str]) -> BTreeSet<String> {
+        let holders = self.variables.values().filter(|it| self.holds(it, types));
+        holders.map(|it| it.id.name.clone()).collect()
+    }
+
+    /// Whether a variable holds a lock, or a borrow of a `RefCell`.
+    pub fn is_guard(&self, variable: &Variable) -> bool {
+        self.holds(variable, &GUARDS.map(|guard| guard.name))
+    }
+
+    /// The variables that do.
     pub fn guards(&self) -> BTreeSet<String> {
         self.holding(&GUARDS.map(|guard| guard.name))
     }

@@ -23,7 +23,7 @@ use crate::step::{Step, written};
 use codegen::{Text, Writer};
 use effect::{Compiled, Effect};
 use facts::{Facts, Gone};
-use layout::Layout;
+use layout::{Access, Layout};
 use learn::{Rejected, Report};
 use pillars_jupyter::{Cell, CellError};
 pub(crate) use rejection::Rejection;
@@ -42,10 +42,8 @@ pub(crate) struct Program {
     pub needs: Vec<PathBuf>,
     /// The program's shared library.
     pub library: PathBuf,
-    /// Variables of earlier cells that the program uses.
-    pub handed: BTreeSet<String>,
-    /// Variables of earlier cells that the program's check involves. The program may change them through a borrow.
-    pub checked: BTreeSet<String>,
+    /// What the program does with the variables of earlier cells.
+    pub access: Access,
     /// The `mut` variables of earlier cells that the program does not change, as the compiler has found.
     pub unchanged: BTreeSet<String>,
     /// How the program changes the session.
@@ -317,17 +315,12 @@ impl<'a> Attempt<'a> {
         let mut warnings = lines.in_cell(cell.number, &entry.warnings);
         let mut seen = BTreeSet::new();
         warnings.retain(|warning| seen.insert(warning.clone()));
-        let known = layout
-            .known(session)
-            .into_iter()
-            .filter(|it| layout.is_checked && session.current(&it.id).is_some());
         let uses_definitions = !self.needs.needed.is_empty();
         Ok(Some(Program {
             has_statics: parts.has_statics || uses_definitions && session.definitions.has_statics(),
             needs: self.needs.needed.iter().map(|each| each.library.clone()).collect(),
             library: entry.library(),
-            handed: layout.used.iter().map(|variable| variable.id.name.clone()).collect(),
-            checked: known.map(|variable| variable.id.name.clone()).collect(),
+            access: layout.access(session),
             unchanged: entry
                 .needless_mut
                 .iter()

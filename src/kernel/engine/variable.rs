@@ -47,6 +47,13 @@ pub struct Id {
     pub name: String,
 }
 
+impl Id {
+    /// What the process that runs cells calls the value.
+    pub fn key(&self) -> String {
+        format!("{} {}", self.at.0, self.name)
+    }
+}
+
 impl Variable {
     /// The type as source code. The never type `!` can only be written through an alias.
     pub fn written_type(&self) -> String {

@@ -66,6 +66,7 @@ fn pass_on(
                 Sent::Clear { wait } => io.clear(wait),
                 Sent::Begun => stopper.code_runs(),
                 Sent::Ready
+                | Sent::Effect(_)
                 | Sent::Crash { .. }
                 | Sent::Ask { .. }
                 | Sent::Progress(_)

@@ -18,6 +18,7 @@ use crossbeam_channel::{Receiver, Sender, bounded, never, select, tick, unbounde
 use pillars_ipc::{Outcome, Request, Surroundings};
 use pillars_jupyter::CellIo;
 use pillars_prebuild::Toolchain;
+use std::collections::BTreeSet;
 use std::io::{Read, Write};
 use std::path::Path;
 use std::process::{Child as Process, ExitStatus, Stdio};
@@ -55,6 +56,7 @@ pub struct Child {
     err: Receiver<Vec<u8>>,
     ended: Receiver<Option<ExitStatus>>,
     surroundings: Surroundings,
+    effects: BTreeSet<u64>,
     guard: Option<Guard>,
     _lifeline: pillars_unix::Lifeline,
 }
@@ -126,6 +128,7 @@ impl Child {
             err,
             ended,
             surroundings: Surroundings::default(),
+            effects: BTreeSet::new(),
             guard: memory.and_then(|limit| Guard::of(pid, limit)),
             _lifeline: pillars_unix::Lifeline::to(pid),
         };
@@ -157,6 +160,22 @@ impl Child {
     /// The folder and the environment variables that cells have set.
     pub fn surroundings(&self) -> &Surroundings {
         &self.surroundings
+    }
+
+    /// The runs that have had an effect in this process, themselves or through their threads.
+    pub fn runs_with_effects(&self) -> &BTreeSet<u64> {
+        &self.effects
+    }
+
+    /// Kills the process after this time, unless the result has been dropped by then.
+    pub fn deadline(&self, time: Duration) -> impl Sized + use<> {
+        let (pid, (alive, dropped)) = (self.pid, bounded::<()>(0));
+        std::thread::spawn(move || {
+            if dropped.recv_timeout(time).is_err_and(|error| error.is_timeout()) {
+                pillars_unix::end_group(pid);
+            }
+        });
+        alive
     }
 
     /// Runs a cell or delivers a comm message. Output goes to `io`, or is discarded if `io` is `None`. `begun` is
@@ -228,6 +247,7 @@ impl Child {
         out.end().into_iter().for_each(|sent| listener.out(sent));
         listener.err(err.end());
         listener.show_errors();
+        self.effects.extend(&listener.effects);
         let Listener { end, stderr_tail, calls, called_by_library, on_main_thread, .. } = listener;
         if let Some(changed) = end.as_ref().and_then(|end| end.surroundings.clone()) {
             self.surroundings = changed;

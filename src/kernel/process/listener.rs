@@ -90,6 +90,8 @@ pub struct Listener<'a> {
     pub called_by_library: bool,
     /// Whether the crash happened on the main thread, which runs the cells.
     pub on_main_thread: bool,
+    /// The runs whose effects have been reported.
+    pub effects: Vec<u64>,
     /// Answers that wait to be sent.
     pub replies: Vec<Answer>,
 }
@@ -116,6 +118,7 @@ impl<'a> Listener<'a> {
             calls: vec![],
             called_by_library: false,
             on_main_thread: false,
+            effects: vec![],
             replies: vec![],
         }
     }
@@ -161,7 +164,12 @@ impl<'a> Listener<'a> {
             Sent::Comm(message) => io.comm(message),
             Sent::Progress(told) => self.bars.show(&told, io),
             // `out` has already handled these messages.
-            Sent::Begun | Sent::Ready | Sent::Crash { .. } | Sent::Ended(_) | Sent::Ask { .. } => {}
+            Sent::Begun
+            | Sent::Ready
+            | Sent::Crash { .. }
+            | Sent::Ended(_)
+            | Sent::Ask { .. }
+            | Sent::Effect(_) => {}
         }
     }
 
@@ -208,6 +216,7 @@ impl<'a> Listener<'a> {
                         self.stderr_tail.drain(..self.stderr_tail.ceil_char_boundary(cut));
                     }
                 }
+                Sent::Effect(run) => self.effects.push(run),
                 Sent::Ended(_) => self.errors_ended = true,
                 _ => {}
             }

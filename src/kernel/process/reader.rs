@@ -25,6 +25,8 @@ pub enum Sent {
     Ready,
     /// The cell's code has begun to run.
     Begun,
+    /// This run has had an effect.
+    Effect(u64),
     /// The process is about to die.
     Crash {
         /// The backtrace as libraries and offsets, the innermost frame first.
@@ -195,6 +197,7 @@ fn sent_of(message: Message) -> Option<Sent> {
         Message::ShownByItself => return None,
         Message::Ready => Sent::Ready,
         Message::Begun => Sent::Begun,
+        Message::Effect { run } => Sent::Effect(run),
         Message::Result(shown) => Sent::Media { media: media(shown), is_result: true, id: None },
         Message::Display { media: shown, id } => {
             Sent::Media { media: media(shown), is_result: false, id }

@@ -51,7 +51,9 @@ pub(crate) fn update() -> bool {
     let _paused = crate::allocator::paused(true);
     let mut builds = lock();
     for file in std::mem::take(&mut builds.awaited) {
-        let Ok(text) = crate::effects::read_own(&file) else { continue };
+        let Ok(text) = crate::effects::unnoticed(|| std::fs::read_to_string(&file)) else {
+            continue;
+        };
         if text.is_empty() {
             builds.awaited.push(file);
         } else if Replacement::from_text(&text).and_then(|it| builds.adopt(&it)).is_some() {

@@ -87,7 +87,10 @@ fn is_lent(frames: &[usize]) -> bool {
     let file = |address: usize| library_of(address.checked_sub(1)?).map(|(file, _)| file);
     let library = library_of(is_lent as *const () as usize).map(|(file, _)| file);
     let first = frames.iter().rposition(|frame| place(*frame).is_some());
-    first.is_some_and(|at| frames[at..].iter().any(|frame| file(*frame) == library))
+    // Outside of the standard library's frames, there is only the stand-in that has started the thread.
+    let standard = library_of(std::thread::sleep as *const () as usize).map(|(file, _)| file);
+    let start = frames.iter().rposition(|frame| file(*frame) == standard).unwrap_or(frames.len());
+    first.is_some_and(|at| frames[..start].iter().skip(at).any(|frame| file(*frame) == library))
 }
 
 fn decimal(mut number: usize, digits: &mut [u8; 20]) -> &[u8] {

@@ -59,11 +59,13 @@ fn whole_erased(cell: &mut dyn FnMut()) {
     pillars_models::tools::progress::begin_cell();
     // Panics of threads that an earlier cell left running are kept, and reported with this cell.
     fault::begin_cell();
-    #[cfg(target_os = "linux")]
+    #[cfg(all(target_os = "linux", feature = "notebook"))]
     crate::stdin::begin_cell();
     store::begin_cell();
     crate::effects::happened();
     crate::effects::has_read();
+    crate::effects::has_drawn();
+    let hash_key = crate::hash_keys::next();
     FAULT.take();
     display::send(&Message::Begun);
     let ended = panic::catch_unwind(AssertUnwindSafe(cell));
@@ -80,6 +82,8 @@ fn whole_erased(cell: &mut dyn FnMut()) {
         met_interrupt: interrupt::was_met(),
         had_effects: crate::effects::happened(),
         read_files: crate::effects::has_read(),
+        drew_random_bytes: crate::effects::has_drawn(),
+        hash_key,
         ..Outcome::default()
     });
 }

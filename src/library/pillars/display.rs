@@ -269,9 +269,14 @@ pub(crate) fn send(message: &Message) {
 /// Marks the end of a cell's text on standard error, which is another pipe.
 #[cfg(unix)]
 pub(crate) fn end_errors() {
+    send_with_errors(&Message::Ended(pillars_ipc::Outcome::default()));
+}
+
+/// Sends a short message through standard error. It waits for no lock.
+#[cfg(unix)]
+pub(crate) fn send_with_errors(message: &Message) {
     let _paused = crate::allocator::paused(true);
-    let ended = Message::Ended(pillars_ipc::Outcome::default());
-    let _ = writeln!(std::io::stderr().lock(), "{MARK}{}", ended.to_json());
+    pillars_unix::write_error_line(&format!("{MARK}{}\n", message.to_json()));
 }
 
 /// Whether a cell is running, for the thread that shows printed text.

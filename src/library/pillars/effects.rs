@@ -1,50 +1,126 @@
-//! Notices that a cell reads or writes a file, or starts a program. After a crash, a cell that has written or started something
-//! is not repeated, and one that reads may find something else.
+//! Notices that a cell has an *effect*: that it changes a file, uses a socket or starts a program. After a crash such a cell is
+//! not repeated, and one that has read a file may find something else.
+//!
+//! An effect of a thread belongs to the run that started the thread, however late it happens.
 
+#![cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "only Linux has the stand-ins"))]
+
+use pillars_ipc::{Message, Originals};
 use std::cell::Cell;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering::Relaxed};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
+/// The number of the current run.
+static RUN: AtomicU64 = AtomicU64::new(0);
 static HAS_HAPPENED: AtomicBool = AtomicBool::new(false);
 static HAS_READ: AtomicBool = AtomicBool::new(false);
-static IS_FORBIDDEN: AtomicBool = AtomicBool::new(false);
+static HAS_DRAWN: AtomicBool = AtomicBool::new(false);
+
+/// The process that runs cells, as opposed to its forks.
+static PROCESS: AtomicU32 = AtomicU32::new(0);
+
+/// Where the files are kept that cells change, if the run is to be undone.
+static ORIGINALS: OnceLock<Originals> = OnceLock::new();
+
+static RUNS: Mutex<Runs> = Mutex::new(Runs { reported: BTreeSet::new(), allowed: None });
+
+struct Runs {
+    /// Those whose effects the engine has been told of.
+    reported: BTreeSet<u64>,
+    /// During a replay, the only ones that may have effects.
+    allowed: Option<Vec<u64>>,
+}
 
 thread_local! {
-    /// Whether this thread reads a file of the kernel's own.
+    /// Whether this thread uses a file of the kernel's own.
     static IS_OWN: Cell<bool> = const { Cell::new(false) };
 }
 
 /// The functions that cells call in place of those with effects.
 #[cfg(target_os = "linux")]
-pub(crate) fn stand_ins() -> impl IntoIterator<Item = (usize, usize)> {
-    pillars_unix::reporting_effects(|effect| match effect {
-        pillars_unix::Effect::Read => _ = HAS_READ.fetch_or(!IS_OWN.get(), Ordering::Relaxed),
-        // A repeated cell can take another path than before. The engine then starts over without that cell.
-        _ if IS_FORBIDDEN.load(Ordering::Relaxed) => {
-            pillars_unix::send(std::process::id(), pillars_unix::Signal::Kill);
+pub(crate) fn stand_ins() -> Vec<(usize, usize)> {
+    use pillars_unix::{Effect, Observer};
+
+    /// The run for which this thread works. The simulations' pool of threads serves the current one.
+    fn owner() -> u64 {
+        let starter = pillars_unix::thread_label();
+        starter.filter(|_| rayon::current_thread_index().is_none()).unwrap_or(RUN.load(Relaxed))
+    }
+
+    fn report(effect: Effect) {
+        if IS_OWN.get() || std::process::id() != PROCESS.load(Relaxed) {
+            return;
         }
-        _ => HAS_HAPPENED.store(true, Ordering::Relaxed),
-    })
+        let _paused = crate::allocator::paused(true);
+        match effect {
+            Effect::Read => _ = HAS_READ.fetch_or(owner() == RUN.load(Relaxed), Relaxed),
+            Effect::Write(path) => before_effect(owner(), Some(path)),
+            Effect::Other => before_effect(owner(), None),
+        }
+    }
+
+    if let Some(folder) = std::env::var_os(Originals::VARIABLE) {
+        ORIGINALS.get_or_init(|| Originals(folder.into()));
+    }
+    PROCESS.store(std::process::id(), Relaxed);
+    pillars_unix::reporting_effects(Observer { report, label: owner })
 }
 
-/// Sets whether the process ends rather than let a cell have an effect.
-pub(crate) fn forbid(is_forbidden: bool) {
-    IS_FORBIDDEN.store(is_forbidden, Ordering::Relaxed);
+fn before_effect(run: u64, path: Option<&Path>) {
+    HAS_HAPPENED.fetch_or(run == RUN.load(Relaxed), Relaxed);
+
+    // The engine hears of it at once, because the process may crash before another cell ends.
+    let mut runs = RUNS.lock().unwrap_or_else(PoisonError::into_inner);
+    if runs.reported.insert(run) {
+        crate::display::send_with_errors(&Message::Effect { run });
+    }
+
+    // A repeated cell can take another path than before. The engine then starts over without that cell.
+    if runs.allowed.as_ref().is_some_and(|allowed| !allowed.contains(&run)) {
+        pillars_unix::send(std::process::id(), pillars_unix::Signal::Kill);
+    }
+
+    // Without a copy, the file is still written again by a run of the sound code.
+    let _ = ORIGINALS.get().map(|originals| unnoticed(|| originals.keep(path)));
 }
 
-/// Whether there was an effect since the last call.
+/// Sets the number of the current run.
+pub(crate) fn begin_run(run: u64) {
+    RUN.store(run, Relaxed);
+}
+
+/// Makes the process end rather than let any but these runs have an effect. `None` allows all.
+pub(crate) fn allow_only(runs: Option<Vec<u64>>) {
+    RUNS.lock().unwrap_or_else(PoisonError::into_inner).allowed = runs;
+}
+
+/// Whether the current run has had an effect since the last call.
 pub(crate) fn happened() -> bool {
-    HAS_HAPPENED.swap(false, Ordering::Relaxed)
+    HAS_HAPPENED.swap(false, Relaxed)
 }
 
-/// Whether a cell has read a file since the last call.
+/// Whether it has read a file since the last call.
 pub(crate) fn has_read() -> bool {
-    HAS_READ.swap(false, Ordering::Relaxed)
+    HAS_READ.swap(false, Relaxed)
 }
 
-/// Reads a file on which no result of a cell depends.
-pub(crate) fn read_own(file: &std::path::Path) -> std::io::Result<String> {
-    IS_OWN.set(true);
-    let text = std::fs::read_to_string(file);
-    IS_OWN.set(false);
-    text
+/// Records that random bytes are drawn from the system.
+#[cfg(feature = "notebook")]
+pub(crate) fn draws() {
+    HAS_DRAWN.store(true, Relaxed);
+}
+
+/// Whether that has happened since the last call.
+pub(crate) fn has_drawn() -> bool {
+    HAS_DRAWN.swap(false, Relaxed)
+}
+
+/// Uses files on which no result of a cell depends.
+pub(crate) fn unnoticed<T>(work: impl FnOnce() -> T) -> T {
+    let before = IS_OWN.replace(true);
+    let result = work();
+    IS_OWN.set(before);
+    result
 }

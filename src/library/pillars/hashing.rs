@@ -14,6 +14,7 @@ use std::ffi::c_uint;
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn getrandom(buffer: *mut u8, length: usize, flags: c_uint) -> isize {
     if flags & pillars_unix::NOT_FOR_SECRETS == 0 {
+        crate::effects::draws();
         // SAFETY: as the caller promises.
         return unsafe { pillars_unix::random(buffer, length, flags) };
     }

@@ -28,6 +28,9 @@
 //! come from named streams of a seed, results from several threads are put in order, and no clock,
 //! path or address appears in an output.
 //!
+//! The default feature `notebook` replaces two functions of the C library, and thereby fixes the keys
+//! of all hash maps in the program. Switch it off, unless the program is an exported notebook.
+//!
 //! The library also compiles to WebAssembly, for the boards of the book. A page has no kernel, no
 //! processes, no files and no fonts, so the modules that need them exist only under `cfg(unix)`.
 
@@ -57,7 +60,9 @@ mod fault;
 mod fields;
 #[cfg(unix)]
 pub mod harness;
-#[cfg(target_os = "linux")]
+#[cfg(unix)]
+mod hash_keys;
+#[cfg(all(target_os = "linux", feature = "notebook"))]
 mod hashing;
 pub mod interact;
 #[cfg(unix)]
@@ -80,7 +85,7 @@ mod runs;
 #[cfg(unix)]
 pub mod scope;
 mod show;
-#[cfg(target_os = "linux")]
+#[cfg(all(target_os = "linux", feature = "notebook"))]
 mod stdin;
 pub mod style;
 #[cfg(unix)]

@@ -1,7 +1,7 @@
 //! Stand-ins for the functions behind `print!` and `eprint!`, through which the text of a protocol's handlers stays with
 //! their steps. If the functions are not found under their known names, all text goes to its stream.
 
-use crate::waits::standard::private_function;
+use crate::waits::standard::private_symbol;
 use pillars_models::tools::actor::runtime::takes_print;
 use std::fmt::Arguments;
 
@@ -11,7 +11,7 @@ type Print = fn(Arguments);
 pub(crate) fn stand_ins() -> impl Iterator<Item = (usize, usize)> {
     let all: [(&str, Print); 2] =
         [("_RNvNtNt@2io5stdio6__print", print), ("_RNvNtNt@2io5stdio7__eprint", eprint)];
-    all.into_iter().filter_map(|(symbol, own)| Some((private_function(symbol)?, own as usize)))
+    all.into_iter().filter_map(|(symbol, own)| Some((private_symbol(symbol)?, own as usize)))
 }
 
 fn print(text: Arguments) {

@@ -4,7 +4,8 @@
 
 use crate::experiment::parts;
 use crate::{
-    allocator, builds, calls, cell, comm, display, effects, requests, surroundings, waits,
+    allocator, builds, calls, cell, comm, display, effects, hash_keys, requests, surroundings,
+    waits,
 };
 use pillars_ipc::{Job, Message, Request};
 use serde_json::Value;
@@ -29,7 +30,10 @@ pub fn main() {
     pillars_unix::listen_for(pillars_unix::Signal::Sign, false);
     cell::prepare();
     #[cfg(target_os = "linux")]
-    builds::use_stand_ins();
+    {
+        builds::use_stand_ins();
+        hash_keys::find();
+    }
     // SAFETY: this is the only call, and no other thread exists yet. The next line starts the first one.
     unsafe { calls::watch_crashes() };
     display::flush_while_cells_run(|| {
@@ -45,7 +49,6 @@ pub fn main() {
             .ok_or_else(|| "the kernel has sent an unreadable request".to_owned())
             .and_then(run);
         display::runs(false);
-        effects::forbid(false);
         if let Err(reason) = ran {
             cell::refuse(&reason);
         }
@@ -58,10 +61,14 @@ fn run(Request { run, job }: Request) -> Result<(), String> {
         Job::Cell { library, .. } => Some(library.to_string_lossy().into_owned()),
         _ => None,
     });
-    let (needs, library, replacements, origin, again) = match job {
-        Job::Cell { needs, library, replacements, origin, again, forbids_effects } => {
-            effects::forbid(forbids_effects);
-            (needs, library, replacements, origin, again)
+    effects::begin_run(run);
+    let (needs, library, replacements, origin, again, hash_key) = match job {
+        Job::Cell { needs, library, replacements, origin, again, hash_key } => {
+            (needs, library, replacements, origin, again, hash_key)
+        }
+        Job::AllowEffects(runs) => {
+            cell::whole(|| effects::allow_only(runs));
+            return Ok(());
         }
         Job::Release(keys) => {
             let _resumed = allocator::paused(false);
@@ -92,6 +99,7 @@ fn run(Request { run, job }: Request) -> Result<(), String> {
     // with the compiler that compiled this library.
     let entry = unsafe { std::mem::transmute::<*mut c_void, fn()>(entry) };
     let _resumed = allocator::paused(false);
+    hash_key.into_iter().for_each(hash_keys::set);
     entry();
     Ok(())
 }

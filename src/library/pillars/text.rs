@@ -75,10 +75,14 @@ pub fn escape(text: &str) -> String {
     escaped
 }
 
-/// Escapes text for HTML content. It also escapes dollar signs, between which JupyterLab would
-/// expect a formula.
+/// Escapes text for HTML content. It also sets apart the signs with which JupyterLab would
+/// begin a formula, as in `$a$`, `\(a\)` and `\begin{a}`.
 pub fn content(text: &str) -> String {
-    escape(text).replace('$', "<span>$</span>")
+    let starts = ["(", "[", "\\", "begin", "ref", "eqref"];
+    let escaped = escape(text).replace('$', "<span>$</span>");
+    starts.iter().fold(escaped, |text, rest| {
+        text.replace(&format!("\\{rest}"), &format!("<span>\\</span>{rest}"))
+    })
 }
 
 #[cfg(test)]
@@ -105,5 +109,6 @@ mod tests {
             "&lt;a b=&#39;c&#39; d=&quot;e&quot;&gt;&amp;"
         );
         assert_eq!(super::content("$3 < $5"), "<span>$</span>3 &lt; <span>$</span>5");
+        assert_eq!(super::content(r"\(a\) \n"), r"<span>\</span>(a\) \n");
     }
 }

@@ -7,12 +7,14 @@
 mod calls;
 mod fields;
 mod message;
+mod originals;
 mod replacement;
 mod request;
 mod surroundings;
 
 pub use calls::{calls_in, location_of};
 pub use message::{Fault, Media, Message, Outcome, Place, Progress};
+pub use originals::Originals;
 pub use replacement::Replacement;
 pub use request::{Answer, Comm, Job, Request, Step};
 pub use surroundings::Surroundings;

@@ -28,6 +28,8 @@ pub enum Message {
     Ask { prompt: String, password: bool },
     /// A comm message for the front end.
     Comm(Comm),
+    /// A run, or a thread that it has started, is about to have its first effect. This message goes through standard error.
+    Effect { run: u64 },
     /// The process is about to die.
     Crash {
         /// The backtrace, the innermost frame first.
@@ -75,10 +77,14 @@ pub struct Outcome {
     pub refused: bool,
     /// Whether an interrupt stopped any of the cell's code, on any thread.
     pub met_interrupt: bool,
-    /// Whether the cell wrote a file or started a program.
+    /// Whether the cell changed a file, used a socket or started a program.
     pub had_effects: bool,
     /// Whether the cell read a file.
     pub read_files: bool,
+    /// Whether the cell got random bytes from the system.
+    pub drew_random_bytes: bool,
+    /// The key of the first hash map that the cell would make, if that is known.
+    pub hash_key: Option<u64>,
     /// The new folder and environment, if the cell has changed them.
     pub surroundings: Option<Surroundings>,
 }
@@ -154,6 +160,7 @@ impl Message {
         match self {
             Self::Ready => json!({ "kind": "ready" }),
             Self::Begun => json!({ "kind": "begun" }),
+            Self::Effect { run } => json!({ "kind": "effect", "run": run }),
             Self::ShownByItself => json!({ "kind": "own" }),
             Self::Result(media) => shown("result", media),
             Self::Display { media, id } => with_id(shown("display", media), id),
@@ -179,6 +186,7 @@ impl Message {
                 "kind": "outcome", "fault": outcome.fault.as_ref().map(Fault::to_json), "put": outcome.put,
                 "kept": outcome.kept, "complete": outcome.is_complete, "refused": outcome.refused,
                 "interrupted": outcome.met_interrupt, "effects": outcome.had_effects, "read": outcome.read_files,
+                "random": outcome.drew_random_bytes, "hash_key": outcome.hash_key,
                 "surroundings": outcome.surroundings.as_ref().map(Surroundings::to_json),
             }),
         }
@@ -194,6 +202,7 @@ impl Message {
         Some(match told["kind"].as_str()?.to_owned().as_str() {
             "ready" => Self::Ready,
             "begun" => Self::Begun,
+            "effect" => Self::Effect { run: told["run"].as_u64()? },
             "own" => Self::ShownByItself,
             "result" => Self::Result(media(&mut told)),
             "display" => Self::Display { media: media(&mut told), id },
@@ -224,6 +233,8 @@ impl Message {
                 met_interrupt: told["interrupted"] == true,
                 had_effects: told["effects"] == true,
                 read_files: told["read"] == true,
+                drew_random_bytes: told["random"] == true,
+                hash_key: told["hash_key"].as_u64(),
                 surroundings: Surroundings::from_json(&told["surroundings"]),
             }),
             _ => return None,
@@ -267,6 +278,7 @@ mod tests {
         for message in [
             Message::Ready,
             Message::Begun,
+            Message::Effect { run: 2 },
             Message::ShownByItself,
             Message::Result(media.clone()),
             Message::Display { media: media.clone(), id: Some("1".to_owned()) },
@@ -287,6 +299,8 @@ mod tests {
                 met_interrupt: true,
                 had_effects: true,
                 read_files: true,
+                drew_random_bytes: true,
+                hash_key: Some(u64::MAX),
                 surroundings: Some(Surroundings {
                     folder: "/data".into(),
                     variables: [("A".to_owned(), Some("1".to_owned())), ("B".to_owned(), None)]

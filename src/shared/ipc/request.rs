@@ -9,7 +9,8 @@ use std::path::PathBuf;
 /// A request to the process that runs cells. The process answers with messages, of which the last is `Ended`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Request {
-    /// The number of the run. A cell that is replayed after a crash keeps its original number.
+    /// The number of the run. A cell that is replayed after a crash keeps its original number. A job that
+    /// runs neither a cell nor a handler has 0.
     pub run: u64,
     /// What is to be done.
     pub job: Job,
@@ -30,9 +31,11 @@ pub enum Job {
         origin: String,
         /// Whether the cell is being replayed after a crash.
         again: bool,
-        /// Whether the process must end rather than let the cell write a file or start a program.
-        forbids_effects: bool,
+        /// For a replay, the [`hash_key`](crate::Outcome::hash_key) of the first run.
+        hash_key: Option<u64>,
     },
+    /// From now on, end rather than let any but these runs have an effect. `None` allows all.
+    AllowEffects(Option<Vec<u64>>),
     /// Drop these values, in this order. The key of a value is the run that made it, a space and its name.
     Release(Vec<String>),
     /// Change the folder and the environment, as a cell did that is not replayed.
@@ -76,10 +79,11 @@ impl Request {
     /// The request as JSON.
     pub fn to_json(&self) -> Value {
         match &self.job {
-            Job::Cell { needs, library, replacements, origin, again, forbids_effects } => json!({
+            Job::Cell { needs, library, replacements, origin, again, hash_key } => json!({
                 "run": self.run, "needs": needs, "cell": library, "origin": origin, "again": again,
-                "replacements": replacements, "forbids": forbids_effects,
+                "replacements": replacements, "hash_key": hash_key,
             }),
+            Job::AllowEffects(runs) => json!({ "run": self.run, "allow": runs }),
             Job::Release(keys) => json!({ "run": self.run, "release": keys }),
             Job::Enter(surroundings) => json!({ "run": self.run, "enter": surroundings.to_json() }),
             Job::Comm(comm) => json!({ "run": self.run, "comm": comm.to_json() }),
@@ -90,6 +94,9 @@ impl Request {
     pub fn from_json(told: &Value) -> Option<Self> {
         let job = match Comm::from_json(&told["comm"]) {
             Some(comm) => Job::Comm(comm),
+            None if let Some(runs) = told.get("allow") => Job::AllowEffects(
+                runs.as_array().map(|it| it.iter().flat_map(Value::as_u64).collect()),
+            ),
             None if let Some(keys) = told["release"].as_array() => {
                 Job::Release(keys.iter().filter_map(|key| Some(key.as_str()?.into())).collect())
             }
@@ -107,7 +114,7 @@ impl Request {
                     library: told["cell"].as_str()?.into(),
                     origin: text(told, "origin"),
                     again: told["again"] == true,
-                    forbids_effects: told["forbids"] == true,
+                    hash_key: told["hash_key"].as_u64(),
                 }
             }
         };
@@ -188,10 +195,12 @@ mod tests {
             replacements: vec!["/a.replacement".into()],
             origin: "o".to_owned(),
             again: true,
-            forbids_effects: true,
+            hash_key: Some(u64::MAX),
         };
         for job in [
             cell,
+            Job::AllowEffects(None),
+            Job::AllowEffects(Some(vec![2])),
             Job::Enter(Surroundings::default()),
             Job::Release(vec!["2 x".to_owned()]),
             Job::Comm(comm),

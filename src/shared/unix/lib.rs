@@ -47,7 +47,7 @@ mod threads;
 
 pub use copies::{close_all_but, discard_output, fork, go_on_after_fork, wait_for};
 #[cfg(target_os = "linux")]
-pub use effects::{Effect, reporting_effects};
+pub use effects::{Effect, Observer, reporting_effects, thread_label};
 pub use libraries::{Loaded, address_of, load, symbol_at, unbuffer_c_output};
 pub use processes::{Lifeline, Process, children, end_this_with_parent, memory_of, processes};
 pub use redirect::Image;
@@ -333,6 +333,12 @@ pub fn listen_for(signal: Signal, may: bool) {
 pub fn write_in_signal_handler(bytes: &[u8]) {
     // SAFETY: the pointer and the length are those of a slice.
     unsafe { libc::write(1, bytes.as_ptr().cast(), bytes.len()) };
+}
+
+/// Writes a short line to standard error in one piece, even while another thread has locked it. Errors are ignored.
+pub fn write_error_line(line: &str) {
+    // SAFETY: the pointer and the length are those of a slice.
+    unsafe { libc::write(2, line.as_ptr().cast(), line.len()) };
 }
 
 /// The maximum number of frames in a backtrace, counted from the innermost.

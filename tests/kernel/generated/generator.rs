@@ -1,11 +1,9 @@
-//! Draws the cells of a session from the patterns in `statements.txt`.
+//! Draws the cells of a session from patterns, such as those in `statements.txt`.
 //!
 //! The generator knows the kind of each variable, so most statements have the right types. It knows nothing of
 //! borrowing: the compiler or the engine decides which statements are valid.
 
 use std::collections::BTreeMap;
-
-const PATTERNS: &str = include_str!("statements.txt");
 
 /// The sections of `statements.txt` in proportion to their use. A statement also gets the variables that it lacks, so
 /// few statements are needed that only make an owner.
@@ -39,6 +37,7 @@ struct Statement {
 }
 
 pub struct Generator {
+    patterns: &'static str,
     state: u64,
     /// Whether cells may also redefine items, and fail at any point.
     is_arbitrary: bool,
@@ -51,10 +50,19 @@ pub struct Generator {
 }
 
 impl Generator {
-    pub fn new(seed: u64, is_arbitrary: bool) -> Self {
+    pub fn new(patterns: &'static str, seed: u64, is_arbitrary: bool) -> Self {
         let (scope, scope_before_cell) = Default::default();
         let (waiting, cells) = Default::default();
-        Self { state: seed, is_arbitrary, numbers: 0, scope, scope_before_cell, waiting, cells }
+        Self {
+            patterns,
+            state: seed,
+            is_arbitrary,
+            numbers: 0,
+            scope,
+            scope_before_cell,
+            waiting,
+            cells,
+        }
     }
 
     /// A number below `bound`.
@@ -90,9 +98,13 @@ impl Generator {
     pub fn change(&mut self) -> Statements {
         self.scope_before_cell = self.scope.clone();
         self.waiting.clear();
-        let mut possible = patterns("change");
+        let mut possible = patterns(self.patterns, "change");
         possible.retain(|pattern| self.lacks(pattern) == 0);
-        let pattern = self.pick(&if possible.is_empty() { patterns("change") } else { possible });
+        let pattern = self.pick(&if possible.is_empty() {
+            patterns(self.patterns, "change")
+        } else {
+            possible
+        });
         self.fill(pattern);
         self.waiting.drain(..).map(|statement| statement.text).collect()
     }
@@ -101,7 +113,8 @@ impl Generator {
     /// seldom leads there.
     pub fn store_and_change(&mut self) -> Statements {
         self.waiting.clear();
-        let (mut stores, mut changes) = (patterns("store"), patterns("change"));
+        let (mut stores, mut changes) =
+            (patterns(self.patterns, "store"), patterns(self.patterns, "change"));
         stores.retain(|pattern| holes(pattern).any(|hole| hole.kind == "text"));
         changes.retain(|pattern| holes(pattern).all(|hole| hole.label == "text"));
         let (store, change) = (self.pick(&stores), self.pick(&changes));
@@ -124,7 +137,7 @@ impl Generator {
         let mut all = Vec::new();
         for (name, variable) in self.scope.clone() {
             let at = self.below(all.len() + 1);
-            all.insert(at, show(&name, variable.kind));
+            all.insert(at, show(self.patterns, &name, variable.kind));
         }
         all
     }
@@ -135,11 +148,11 @@ impl Generator {
         let usable: Vec<_> = scope.iter().filter(|(_, it)| !it.is_moved).collect();
         if section == "show" && !usable.is_empty() {
             let (name, variable) = self.pick(&usable);
-            let text = show(name, variable.kind);
+            let text = show(self.patterns, name, variable.kind);
             return self.waiting.push(Statement { text, effects: Vec::new() });
         }
         // Statements about the variables that exist are preferred, because they conflict with each other.
-        let all = patterns(if section == "show" { "own" } else { section });
+        let all = patterns(self.patterns, if section == "show" { "own" } else { section });
         // Not so for stores: the variables that they lack are the aliases through which a reference can travel.
         let candidates = if section == "store" { 1 } else { 1 + self.below(6) };
         let drawn: Vec<_> = (0..candidates).map(|_| self.pick(&all)).collect();
@@ -198,7 +211,9 @@ impl Generator {
             let has = |is_new| holes(pattern).any(|it| it.kind == kind && it.is_new == is_new);
             (has(true) || pattern.ends_with(&format!("// {kind}"))) && !has(false)
         };
-        let makers = |section| patterns(section).into_iter().filter(makes).collect::<Vec<_>>();
+        let makers = |section| {
+            patterns(self.patterns, section).into_iter().filter(makes).collect::<Vec<_>>()
+        };
         let makers = ["own", "derive"].map(makers).into_iter().find(|all| !all.is_empty());
         let pattern = self.pick(&makers.unwrap_or_else(|| panic!("no pattern makes a `{kind}`")));
         self.fill(pattern).into_iter().rfind(|(_, it)| it.kind == kind).unwrap().0
@@ -220,8 +235,8 @@ impl Generator {
     }
 }
 
-fn patterns(section: &str) -> Vec<&'static str> {
-    let lines = PATTERNS.lines().skip_while(|line| line.strip_prefix("## ") != Some(section));
+fn patterns(all: &'static str, section: &str) -> Vec<&'static str> {
+    let lines = all.lines().skip_while(|line| line.strip_prefix("## ") != Some(section));
     lines.skip(1).take_while(|line| !line.is_empty()).collect()
 }
 
@@ -238,8 +253,8 @@ fn holes(pattern: &'static str) -> impl Iterator<Item = Hole> {
 }
 
 /// The statement that prints a variable: the one for its kind, or else the first.
-fn show(name: &str, kind: &str) -> String {
-    let all = patterns("show");
+fn show(all: &'static str, name: &str, kind: &str) -> String {
+    let all = patterns(all, "show");
     let own = all.iter().find(|pattern| holes(pattern).any(|hole| hole.kind == kind));
     let pattern = *own.unwrap_or(&all[0]);
     holes(pattern).fold(pattern.to_owned(), |text, hole| text.replacen(hole.written, name, 1))

@@ -1,7 +1,7 @@
 //! Generated sessions that borrow, move, shadow, panic and run cells again.
 //!
 //! A session that is valid as one `main` must print what rustc's program prints. In an arbitrary session cells may be
-//! refused, but none may crash or touch freed memory, which valgrind checks.
+//! refused, but none may crash unasked or touch freed memory, which valgrind checks. `crashes.rs` has sessions with effects.
 //!
 //! `cargo test --test generated -- --ignored listed` runs 60 valid sessions, of which those in [`DIFFERENCES`] differ.
 //! `SEEDS=100..200 cargo test --test generated -- --ignored` runs other sessions, and `SEEDS=7` only one. A session
@@ -10,6 +10,7 @@
 
 #[path = "../../common/mod.rs"]
 mod common;
+mod crashes;
 mod generator;
 #[path = "../shown/seeds.rs"]
 mod seeds;
@@ -26,6 +27,7 @@ use std::ops::Range;
 use valid::Valid;
 
 const DEFINITIONS: &str = include_str!("definitions.txt");
+const STATEMENTS: &str = include_str!("statements.txt");
 const FAULTS: &str = "fn fail() { panic!(\"as planned\") }\nfn crash() { std::process::abort() }";
 
 /// The cells of an arbitrary session, in its first part.
@@ -132,15 +134,22 @@ impl Notebook {
     }
 
     fn arbitrary(&mut self, seed: u64) -> Result<(), String> {
-        let mut generator = Generator::new(seed, true);
+        let mut generator = Generator::new(STATEMENTS, seed, true);
+        let crash_after = generator.below(CELLS);
         for nth in 0..CELLS {
             let mut cell =
                 if nth < CELLS - CHANGES { generator.cell() } else { generator.change() };
             if generator.below(6) == 0 {
                 cell.insert(1 + generator.below(cell.len()), "fail();".to_owned());
             }
+            if generator.below(6) == 0 {
+                cell.insert(0, ":once".to_owned());
+            }
             if self.may_fail(&cell.join("\n"))? {
                 generator.undo();
+            }
+            if nth == crash_after {
+                self.expect("crash();", &["Crashed"])?;
             }
         }
         let mut last: Vec<_> = (0..STORES).flat_map(|_| generator.store_and_change()).collect();

@@ -1,7 +1,7 @@
 //! Sessions that are valid as the body of one function, with the text that rustc's program prints for them.
 
-use crate::DEFINITIONS;
 use crate::generator::{Generator, Statements};
+use crate::{DEFINITIONS, STATEMENTS};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -45,7 +45,7 @@ pub fn sessions(seeds: &[u64]) -> Vec<Valid> {
 }
 
 fn draw(seed: u64) -> Vec<Statements> {
-    let mut generator = Generator::new(seed, false);
+    let mut generator = Generator::new(STATEMENTS, seed, false);
     // A session has panics or a crash, because a crash undoes what a cell did before it panicked.
     let crashes = generator.below(4) == 0;
     let mut cells: Vec<Statements> = Vec::new();
@@ -65,7 +65,7 @@ fn draw(seed: u64) -> Vec<Statements> {
         cells.push(cell);
     }
     if crashes {
-        cells.insert(CELLS - generator.below(CELLS / 2), vec!["crash();".to_owned()]);
+        cells.insert(CELLS - generator.below(CELLS), vec!["crash();".to_owned()]);
     }
     cells.push(generator.change());
     cells.extend(generator.show_all().chunks(3).map(<[String]>::to_vec));

@@ -56,6 +56,8 @@ pub struct Definition {
     /// How its statics are told from those of an equal definition, so that they start afresh.
     pub fresh: Option<Fresh>,
     pub units: OnceLock<Vec<Unit>>,
+    /// For a type, the paths of the types in it, unless it hides some.
+    pub parts: OnceLock<Option<Vec<String>>>,
 }
 
 /// What gets the number of a definition's cell.
@@ -121,6 +123,7 @@ impl Definition {
             since: cell,
             fresh: None,
             units: OnceLock::new(),
+            parts: OnceLock::new(),
         }
     }
 

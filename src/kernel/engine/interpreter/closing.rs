@@ -3,7 +3,6 @@
 use super::Rust;
 use crate::process::listener::Answers;
 use pillars_ipc::{Job, Request};
-use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Duration;
 
 /// How long all destructors together may take. Jupyter's clients wait a little longer before they signal the kernel.
@@ -15,17 +14,9 @@ impl Rust {
         let Some(mut started) = self.started.take() else { return };
         self.session.names().iter().for_each(|name| self.session.shadow(name));
         self.session.collect();
-        let keys = std::mem::take(&mut self.session.history.unused);
-        let request = Request { run: self.runs, job: Job::Release(keys) };
-        let (pid, (done, is_done)) = (started.child.pid(), channel::<()>());
-        std::thread::scope(|scope| {
-            scope.spawn(move || {
-                if is_done.recv_timeout(DESTRUCTORS) == Err(RecvTimeoutError::Timeout) {
-                    pillars_unix::end_group(pid);
-                }
-            });
-            started.child.run(&request, None, &mut Answers::default(), &mut || ());
-            drop(done);
-        });
+        let keys = self.session.history.unused.drain(..).map(|id| id.key()).collect();
+        let request = Request { run: 0, job: Job::Release(keys) };
+        let _deadline = started.child.deadline(DESTRUCTORS);
+        started.child.run(&request, None, &mut Answers::default(), &mut || ());
     }
 }

@@ -12,7 +12,8 @@ use crate::parse::failures::EFMT;
 use crate::parse::{Split, split};
 use crate::polars;
 use crate::prepare::prepare;
-use crate::session::{Ended, Log, SessionState};
+use crate::recovery::log::Log;
+use crate::session::{Ended, SessionState};
 use crate::settle::Plan;
 use crate::variable::{Variable, Variables};
 use pillars_deps::Patience;
@@ -104,7 +105,7 @@ pub const COMMANDS: &[Command] = &[
     (
         ":repeat",
         "",
-        "marks this cell: it runs again after a crash, even if it writes files",
+        "marks this cell: it runs again after a crash, even if it writes files or uses sockets",
         |_, _, _| Ok(()),
     ),
     (

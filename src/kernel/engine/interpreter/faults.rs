@@ -95,13 +95,14 @@ impl Rust {
         error
     }
 
-    /// Restores the variables after the process has died, and returns the cell's error. If a thread from an earlier cell
+    /// Computes the variables again after the process has died, and returns the cell's error. If a thread from an earlier cell
     /// caused the crash, `thread` is the shared library with that thread's code.
     pub(super) fn died(&mut self, death: &Death, thread: Option<&Path>) -> CellError {
-        let message = match self.restore(thread) {
+        let message = match self.recover(thread) {
             Ok(message) => message,
             Err(reason) => {
                 self.session.lose(&|_| true);
+                self.log = Default::default();
                 self.started = None;
                 format!("all variables are lost ({reason})")
             }

@@ -4,16 +4,16 @@ use super::faults::place_of;
 use super::locations::WithPlaces;
 use super::{Rust, not_started};
 use crate::compiler::{Compile as _, Compiler, FAST, Source};
-use crate::kinds::may_borrow;
-use crate::parse::{Split, has_word, words};
+use crate::parse::{Split, words};
 use crate::process::listener::Answers;
 use crate::process::reader::comm_job;
 use crate::process::{Death, Ran};
-use crate::session::{Ended as Gone, Replay, STATICS, Step};
+use crate::recovery::log::{Event, Replay};
+use crate::session::Ended as Gone;
 use crate::statements::Program;
+use crate::variable::Id;
 use pillars_ipc::{Fault, Job, Outcome, Request};
 use pillars_jupyter::{Cell, CellError, CellIo, CommMessage};
-use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -27,21 +27,22 @@ const LONG_IN_BATCH: Duration = Duration::from_secs(5);
 
 /// How the run of a cell ended.
 pub(super) struct Ended {
-    outcome: Outcome,
+    pub outcome: Outcome,
     /// The user's answers to the cell's input prompts.
-    answers: Vec<String>,
-    is_long: bool,
+    pub answers: Vec<String>,
+    pub took: Duration,
     is_worth_optimising: bool,
 }
-
-/// Words of code that writes files or starts programs. Only on Linux does the process notice that by itself.
-const EFFECTS: [&str; 7] =
-    ["Command", "File", "OpenOptions", "fs", "save", "write_csv", "write_parquet"];
 
 impl Ended {
     /// Whether the statements ran to their end.
     pub(super) fn is_complete(&self) -> bool {
         self.outcome.is_complete
+    }
+
+    /// Whether an interrupt has stopped them, or only one of their threads.
+    pub(super) fn was_interrupted(&self) -> bool {
+        self.outcome.was_interrupted() || self.outcome.met_interrupt
     }
 
     /// The error that ended them, if any.
@@ -51,7 +52,7 @@ impl Ended {
 }
 
 impl Rust {
-    /// Runs a compiled cell in its process, and restores the session if that process dies.
+    /// Runs a compiled cell in its process, and recovers the session if that process dies.
     pub(super) fn run(
         &mut self,
         program: &Program,
@@ -68,10 +69,14 @@ impl Rust {
                 file == program.library || program.needs.iter().any(|need| need == file)
             };
             // The exception is an earlier cell's closure that the library calls for this cell, as in a simulation.
-            let is_lent =
-                |file: &Path| death.called_by_library && self.log.made(&program.handed, file);
+            let is_lent = |file: &Path| {
+                death.called_by_library && self.log.may_hold_code(&program.access.used, file)
+            };
             let left =
                 first.filter(|file| !death.on_main_thread && !is_own(file) && !is_lent(file));
+            if self.started.iter().any(|it| it.child.runs_with_effects().contains(&self.runs)) {
+                self.log_crash_after_effect(program);
+            }
             io.lost();
             self.died(&death, left)
         })
@@ -88,7 +93,7 @@ impl Rust {
         let stopper = self.stopper.clone();
         let begin = Instant::now();
         self.runs += 1;
-        let builds = self.log.quick_builds(&program.source, &program.handed);
+        let builds = self.log.quick_builds(&program.source, &program.access);
         let replacements = started.optimiser.before_cell(&builds);
         let timer = started.optimiser.timer();
         let job = Job::Cell {
@@ -97,7 +102,7 @@ impl Rust {
             library: program.library.clone(),
             origin: self.origin.clone(),
             again: false,
-            forbids_effects: false,
+            hash_key: None,
         };
         let mut answers = Answers::default();
         let begun = &mut || stopper.code_runs();
@@ -116,17 +121,14 @@ impl Rust {
         let took = begin.elapsed();
         let is_worth_optimising = took > if io.is_watched() { LONG } else { LONG_IN_BATCH };
         Ok(match ran {
-            Ran::Ended(outcome) => Ok(Ended {
-                outcome,
-                answers: answers.given,
-                is_long: took > LONG,
-                is_worth_optimising,
-            }),
+            Ran::Ended(outcome) => {
+                Ok(Ended { outcome, answers: answers.given, took, is_worth_optimising })
+            }
             Ran::Died(death) => Err(death),
         })
     }
 
-    /// Records a cell's result: the variables that exist now, and the step that restores them after a crash.
+    /// Records a cell's result: the variables that exist now, and how they were made.
     pub(super) fn record(
         &mut self,
         program: Program,
@@ -134,30 +136,16 @@ impl Rust {
         cell: &Cell,
         replay: Replay,
     ) -> Result<(), CellError> {
-        let Ended { outcome: end, answers, is_long, is_worth_optimising } = ended;
-        // A cell also counts as interrupted if only one of its threads was stopped.
-        let was_interrupted = end.was_interrupted() || end.met_interrupt;
         if let Some(started) = &self.started
-            && is_worth_optimising
-            && !was_interrupted
+            && ended.is_worth_optimising
+            && !ended.was_interrupted()
         {
             compile_for_speed(&started.compiler, &program);
             started.optimiser.start();
         }
-        let session = &mut self.session;
-        let used = program.handed.iter().chain(&program.checked);
-        let is_entangled = used.clone().any(|name| session.is_entangled(name));
-        let is_unchanged = |name: &String| {
-            let is_plain = session
-                .variables
-                .get(name)
-                .is_some_and(|it| !it.is_tied() && !may_borrow(&it.type_name));
-            program.unchanged.contains(name) && is_plain && !session.is_entangled(name)
-        };
-        let mut changeable: BTreeSet<String> = used
-            .filter(|name| session.is_changeable(name) && !is_unchanged(name))
-            .cloned()
-            .collect();
+        self.log_run(&program, &ended, cell, replay);
+
+        let (session, end) = (&mut self.session, ended.outcome);
         let before = session.names();
         program.effect.apply(session, end.is_complete);
         let gone: Vec<String> = before.difference(&end.kept).cloned().collect();
@@ -165,47 +153,7 @@ impl Rust {
             session.end(name, Gone::Moved(cell.number));
         }
         session.collect();
-        // A cell that failed is in the history as one that may have done nothing.
-        let is_tied = |name: &&String| {
-            end.is_complete && session.variables.get(*name).is_some_and(|it| it.is_tied())
-        };
-        let tied = program.checked.iter().filter(is_tied).cloned().collect();
-        if program.has_statics {
-            changeable.insert(STATICS.to_owned());
-        }
-        let leaves = !program.handed.is_empty() || !end.put.is_empty() || program.has_statics;
-        let mentions = |word: &&str| {
-            has_word(&cell.code, word) || session.definitions.mention(&program.source.needs, word)
-        };
-        let had_effects =
-            end.had_effects || !cfg!(target_os = "linux") && EFFECTS.iter().any(mentions);
-        let replay = match replay {
-            _ if was_interrupted => Replay::Never,
-            Replay::WithoutEffects if had_effects => Replay::HadEffects,
-            asked => asked,
-        };
-        if leaves || end.surroundings.is_some() {
-            self.log.add(Step {
-                cell: cell.number,
-                source: program.source,
-                needs: program.needs,
-                library: program.library,
-                handed: program.handed,
-                changeable,
-                tied,
-                is_complete: end.is_complete,
-                released: vec![],
-                put: end.put,
-                replay,
-                is_entangled,
-                surroundings: end.surroundings,
-                is_long,
-                run: self.runs,
-                origin: self.origin.clone(),
-                answers,
-                changed_by_widgets: BTreeSet::new(),
-            });
-        }
+
         match end.fault {
             // The interrupt stopped one of the cell's threads, but the cell itself ran to its end.
             None if end.met_interrupt => {
@@ -218,19 +166,20 @@ impl Rust {
 
     /// Drops the values that nothing can use any more.
     pub(super) fn release(&mut self, io: &dyn CellIo) -> Result<(), CellError> {
-        let keys = std::mem::take(&mut self.session.history.unused);
-        let Some(started) = self.started.as_mut().filter(|_| !keys.is_empty()) else {
+        let ids = std::mem::take(&mut self.session.history.unused);
+        let Some(started) = self.started.as_mut().filter(|_| !ids.is_empty()) else {
             return Ok(());
         };
-        let request = Request { run: self.runs, job: Job::Release(keys.clone()) };
+        let request = Request { run: 0, job: Job::Release(ids.iter().map(Id::key).collect()) };
         let (stopper, mut answers) = (self.stopper.clone(), Answers::default());
         let ran = started.child.run(&request, Some(io), &mut answers, &mut || stopper.code_runs());
         self.stopper.code_ends();
+        self.log_drops(
+            ids,
+            matches!(&ran, Ran::Ended(end) if !end.had_effects && end.fault.is_none()),
+        );
         match ran {
-            Ran::Ended(end) => {
-                self.log.released.extend(keys);
-                end.fault.map_or(Ok(()), |fault| Err(self.fault_error(fault, &[])))
-            }
+            Ran::Ended(end) => end.fault.map_or(Ok(()), |fault| Err(self.fault_error(fault, &[]))),
             Ran::Died(death) => {
                 io.lost();
                 Err(self.died(&death, None))
@@ -267,9 +216,10 @@ impl Rust {
         let (stopper, mut answers) = (self.stopper.clone(), Answers::default());
         let ran = started.child.run(&request, Some(io), &mut answers, &mut || stopper.code_runs());
         self.stopper.code_ends();
-        if matches!(&ran, Ran::Ended(end) if !end.refused) {
-            // The names are recorded now, because a later cell may bind them to other values.
-            self.log.changed_by_widgets.extend(self.session.shared());
+        if matches!(&ran, Ran::Ended(end) if !end.refused)
+            && !matches!(self.log.events.last(), Some(Event::Handlers))
+        {
+            self.log.events.push(Event::Handlers);
         }
         match ran {
             Ran::Ended(Outcome { fault: Some(fault), .. }) => Err(self.fault_error(fault, &[])),

@@ -3,7 +3,7 @@
 use super::Rust;
 use super::shell::failed;
 use crate::parse::{Split, allocator, failures, split};
-use crate::session::Replay;
+use crate::recovery::log::Replay;
 use pillars_ipc::Surroundings;
 use pillars_jupyter::{Cell, CellError, CellIo};
 

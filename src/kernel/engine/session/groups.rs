@@ -57,13 +57,29 @@ impl SessionState {
     }
 
     /// Removes the variables whose values a crash has destroyed, and the tied variables that may borrow them.
-    pub fn lose(&mut self, is_lost: &dyn Fn(&String) -> bool) {
+    pub fn lose(&mut self, is_lost: &dyn Fn(&Id) -> bool) {
+        let lost: Vec<Id> = self.values().filter(|id| is_lost(id)).cloned().collect();
+        self.history.lost.extend(lost);
+        self.history.unused.retain(|id| !is_lost(id));
+
         for group in self.history.groups.clone() {
-            if group.ids.iter().any(|id| self.current(id).is_some() && is_lost(&id.name)) {
+            if group.ids.iter().any(|id| self.current(id).is_some() && is_lost(id)) {
                 self.end_group(&group, "a crash lost a variable that it needs", false);
             }
         }
-        self.variables.retain(|name, _| !is_lost(name));
+        for (name, Variable { cell, .. }) in self.variables.extract_if(.., |_, it| is_lost(&it.id))
+        {
+            let help = format!(
+                "`{name}` was lost when the process that runs cells ended; run cell {cell} again"
+            );
+            self.ended.insert(name, Ended::Because(help));
+        }
+    }
+
+    /// All values that the session may still use or drop.
+    pub fn values(&self) -> impl Iterator<Item = &Id> {
+        let named = self.variables.values().map(|it| &it.id);
+        named.chain(self.history.former.keys()).chain(&self.history.unused)
     }
 
     /// Ends the groups whose statements or types contain all the words of one of these lists.
@@ -89,7 +105,8 @@ impl SessionState {
         free.sort_by_key(|(_, variable)| variable.is_tied());
         // The compiler alone could drop the rest of a value that is partly moved.
         let whole = free.iter().rev().filter(|(_, variable)| variable.holes.is_empty());
-        self.history.unused.extend(whole.map(|(id, _)| format!("{} {}", id.at.0, id.name)));
+        let ids = whole.map(|(id, _)| id).filter(|id| !self.history.lost.contains(id));
+        self.history.unused.extend(ids.cloned());
         self.history.groups = groups;
     }
 }

@@ -4,7 +4,7 @@ use super::codegen::{END, owned, recorded};
 use super::facts::{Facts, Gone};
 use super::layout::{Layout, Placed};
 use crate::history::Record;
-use crate::kinds::{blocked_by, may_borrow};
+use crate::kinds::{Content, blocked_by, may_borrow};
 use crate::mir_types;
 use crate::parse::{Form, Split};
 use crate::session::{Ended, SessionState};
@@ -84,8 +84,8 @@ impl Compiled<'_> {
         let name = &variable.id.name;
         let type_name = self.type_of(name)?;
         // A value that can be changed through a reference could never be lent anything once it is plain.
-        let is_shared =
-            type_name.contains(['&', '\'']) && self.session.is_shared_mutably(&type_name);
+        let is_shared = type_name.contains(['&', '\''])
+            && session.definitions.content(&type_name) == Content::Shared;
         let is_open = variable.mutable && layout.stays(facts) && !facts.holes.contains_key(name);
         let placed = &layout.placed[variable.id.at.1];
         let code = written(&self.steps[placed.step].chunks);

@@ -41,6 +41,19 @@ pub struct Layout<'a> {
     pub is_checked: bool,
 }
 
+/// What a program does with earlier values.
+#[derive(Clone, Debug, Default)]
+pub struct Access {
+    /// Those that it names.
+    pub used: BTreeSet<Id>,
+    /// These, and those that it may reach through their borrows.
+    pub touched: BTreeSet<Id>,
+    /// Those that it moves.
+    pub taken: BTreeSet<Id>,
+    /// The tied ones that may borrow something else afterwards.
+    pub retied: BTreeSet<Id>,
+}
+
 impl<'a> Layout<'a> {
     pub fn new(steps: &[Step], session: &'a SessionState, facts: &Facts) -> Self {
         let free = free_names(steps);
@@ -147,6 +160,23 @@ impl<'a> Layout<'a> {
         let ids = self.groups.iter().flat_map(|group| &group.ids);
         let ids: BTreeSet<&Id> = ids.chain(self.used.iter().map(|it| &it.id)).collect();
         ids.into_iter().filter_map(|id| session.variable(id)).collect()
+    }
+
+    /// What the program does with earlier values.
+    pub fn access(&self, session: &'a SessionState) -> Access {
+        let ids = |all: &[&Variable]| all.iter().map(|it| it.id.clone()).collect();
+        let tied: Vec<_> = self.used.iter().filter(|it| self.is_tied(it)).collect();
+        let touched = if tied.is_empty() { self.used.clone() } else { self.known(session) };
+
+        let only_reads = tied.iter().all(|it| self.read.contains(it));
+        let mut retied = touched.clone();
+        retied.retain(|it| !only_reads && self.is_tied(it));
+        Access {
+            used: ids(&self.used),
+            touched: ids(&touched),
+            taken: self.taken().map(|it| it.id.clone()).collect(),
+            retied: ids(&retied),
+        }
     }
 
     /// The earlier variables whose borrows the program may end.

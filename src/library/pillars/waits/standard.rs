@@ -32,8 +32,8 @@ static MAIN: OnceLock<Thread> = OnceLock::new();
 /// The address of the condition variable for which that thread waits, or 0.
 static CONDVAR: Mutex<usize> = Mutex::new(0);
 
-/// The address of a function of the standard library, by its symbol with `@` for that library's name.
-pub(crate) fn private_function(symbol: &str) -> Option<usize> {
+/// The address of an item of the standard library, by its symbol with `@` for that library's name.
+pub(crate) fn private_symbol(symbol: &str) -> Option<usize> {
     let known = pillars_unix::symbol_at(thread::sleep as *const () as usize)?;
     let library = known.strip_prefix("_RNvNtNt")?.strip_suffix(SLEEP)?;
     pillars_unix::address_of(&symbol.replace('@', library))
@@ -41,7 +41,7 @@ pub(crate) fn private_function(symbol: &str) -> Option<usize> {
 
 /// Pairs of addresses: a function of the standard library, and its stand-in for cells. The thread that runs cells calls this.
 pub(crate) fn stand_ins() -> Option<[(usize, usize); 3]> {
-    let (real_join, real_wait) = (private_function(JOIN)?, private_function(WAIT)?);
+    let (real_join, real_wait) = (private_symbol(JOIN)?, private_symbol(WAIT)?);
     // SAFETY: this is the function's signature, with a wrapper in the place of its only field.
     REAL_WAIT.get_or_init(|| unsafe {
         std::mem::transmute::<usize, fn(&Condvar, *const ())>(real_wait)

@@ -2,7 +2,7 @@
 
 use crate::definitions::Definitions;
 use crate::definitions::units::{Digest, Written, digest};
-use crate::kinds::is_opaque;
+use crate::kinds::{Content, is_opaque, is_shared};
 use crate::parse::directives::take_commands;
 use crate::parse::{Item, Split, Statement, code};
 use crate::session::SessionState;
@@ -142,7 +142,12 @@ pub struct Class {
 impl Class {
     fn of(variable: &Variable, statement: &Statement, session: &SessionState) -> Self {
         let name = &variable.type_name;
-        let is_shared = session.changes_without_mut(name, &statement.flow.tokens);
+        let is_shared = match session.content(variable) {
+            Content::Data => false,
+            Content::Shared => true,
+            Content::Unknown if is_opaque(name) => statement.uses.iter().any(|it| is_shared(it)),
+            Content::Unknown => name.contains("mut "),
+        };
         Self {
             is_shared,
             keeps_borrows: variable.is_tied(),

@@ -1,0 +1,145 @@
+//! Classifies a type by what its values contain. A type is plain data only if each of its parts is known to be.
+
+use super::Definitions;
+use super::definition::{Definition, is_of_type};
+use super::text::parse;
+use crate::compiler::CRATE_PREFIX;
+use crate::kinds::{Content, is_data, is_opaque, is_shared};
+use crate::parse::{Kind, has_word, words};
+use ra_ap_syntax::SyntaxKind::{
+    DYN_TRAIT_TYPE, FN_PTR_TYPE, IMPL_TRAIT_TYPE, MACRO_TYPE, MUT_KW, PTR_TYPE, UNION,
+};
+use ra_ap_syntax::ast::{self, AstNode, HasName as _};
+use std::collections::BTreeSet;
+
+impl Definitions {
+    /// What the values of a type contain. The name is the compiler's.
+    pub fn content(&self, type_name: &str) -> Content {
+        let mut seen = BTreeSet::new();
+        let is_known = |path: &str| match own_name(path) {
+            Some(name) => self.is_data(name, &mut seen),
+            None => is_data(path),
+        };
+        let is_hidden = is_opaque(type_name) || self.older_name(type_name).is_some();
+        if !is_hidden && paths(type_name).all(is_known) {
+            return Content::Data;
+        }
+
+        let has_shared_type = |it: &Definition| {
+            it.item.kind == Kind::Type && it.words.iter().any(|word| is_shared(word))
+        };
+        let is_shared = words(type_name).iter().any(|word| is_shared(word))
+            || self.has_part(type_name, &is_shared)
+            || has_word(type_name, "dyn") && self.list.iter().any(|it| has_shared_type(it));
+        if is_shared { Content::Shared } else { Content::Unknown }
+    }
+
+    /// Whether a type may contain one that the user has defined or added.
+    pub fn may_hold_own_type(type_name: &str) -> bool {
+        is_opaque(type_name) || paths(type_name).any(|it| it.contains("::") && !is_built_in(it))
+    }
+
+    /// Whether a path in a definition names plain data. The types in `seen` are being looked at already.
+    fn is_data(&self, path: &str, seen: &mut BTreeSet<String>) -> bool {
+        if !seen.insert(path.to_owned()) {
+            return true;
+        }
+        let Some(own) = self.list.iter().find(|it| is_of_type(&it.item, path)) else {
+            let may_give =
+                |it: &Definition| it.item.kind == Kind::Module && it.inner.contains(path);
+            return is_data(path) && !self.list.iter().any(|it| may_give(it));
+        };
+
+        let text = &own.item.piece.text;
+        let may_drop = |it: &Definition| {
+            it.words.contains("Drop") && (it.words.contains(path) || it.item.kind == Kind::Macro)
+        };
+        match own.item.kind {
+            Kind::Import => paths(text).find(|it| it.contains("::")).is_some_and(is_data),
+            Kind::Type if !self.list.iter().any(|it| may_drop(it)) => {
+                let parts = own.parts.get_or_init(|| parts_of(text)).as_ref();
+                parts.is_some_and(|parts| parts.iter().all(|part| self.is_data(part, seen)))
+            }
+            _ => false,
+        }
+    }
+}
+
+/// The paths and keywords in a type, without its lifetimes and numbers.
+fn paths(text: &str) -> impl Iterator<Item = &str> {
+    let all = text.split(|sign: char| !sign.is_alphanumeric() && !"_:'".contains(sign));
+    all.filter(|it| it.starts_with(|sign: char| sign != '\'' && !sign.is_numeric()))
+}
+
+/// The path of one of the user's types, without its crate.
+fn own_name(path: &str) -> Option<&str> {
+    Some(path.strip_prefix(CRATE_PREFIX)?.split_once("::")?.1)
+}
+
+fn is_built_in(path: &str) -> bool {
+    ["std::", "core::", "alloc::", "pillars", "polars"].iter().any(|it| path.starts_with(it))
+}
+
+/// The paths of the types that the definition of a type names, without its parameters. `None` if a part hides its content.
+fn parts_of(definition: &str) -> Option<Vec<String>> {
+    let file = parse(definition);
+    let hiding =
+        [DYN_TRAIT_TYPE, FN_PTR_TYPE, IMPL_TRAIT_TYPE, MACRO_TYPE, MUT_KW, PTR_TYPE, UNION];
+    if file.syntax().descendants_with_tokens().any(|it| hiding.contains(&it.kind())) {
+        return None;
+    }
+
+    let nodes = || file.syntax().descendants();
+    let parameters = nodes().filter_map(|it| Some(ast::TypeParam::cast(it)?.name()?.to_string()));
+    let parameters: Vec<String> = parameters.chain(["Self".to_owned()]).collect();
+    let written = |path: ast::Path| {
+        let names = path.segments().map(|it| Some(it.name_ref()?.to_string()));
+        Some(names.collect::<Option<Vec<_>>>()?.join("::"))
+    };
+    let types = nodes().filter(|it| it.ancestors().all(|it| !ast::TypeBound::can_cast(it.kind())));
+    let types = types.filter_map(|it| ast::PathType::cast(it)?.path()).map(written);
+    types.filter(|path| path.as_ref().is_none_or(|it| !parameters.contains(it))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::definitions::units::Written;
+
+    #[test]
+    fn a_type_is_data_only_if_all_its_parts_are_known() {
+        for (code, is_data) in [
+            ("struct T { name: String, next: Option<Box<T>> }", true),
+            ("enum T<A: Clone> { One(A), Two(GridCell) } struct GridCell([u8; 2]);", true),
+            ("use std::time::Duration as Time; struct T(Time, Estimate);", true),
+            ("use std::cell::Cell as Vec; struct T(Vec<u8>);", false),
+            ("type Count = std::cell::Cell<u8>; struct T(Count);", false),
+            ("struct T(Box<dyn Fn()>);", false),
+            ("struct T<'a>(&'a mut u8);", false),
+            ("struct T<I: Iterator>(I::Item);", false),
+            ("struct T(pillars::real::Relay);", false),
+            ("struct T(Log); struct Log; impl Drop for Log { fn drop(&mut self) {} }", false),
+        ] {
+            let mut all = Definitions::default();
+            all.assume(&Written::new(&crate::parse::split(code).items, 1.into()));
+            let content = all.content("std::vec::Vec<cell_0123456789ab::T>");
+            assert_eq!(content == Content::Data, is_data, "{code}");
+        }
+    }
+
+    #[test]
+    fn what_hides_its_content_is_unknown() {
+        for (name, content) in [
+            ("std::collections::HashMap<u8, [&'static str; 2]>", Content::Data),
+            ("std::rc::Rc<std::cell::RefCell<u8>>", Content::Shared),
+            ("std::sync::mpsc::Sender<u8>", Content::Shared),
+            ("std::rc::Rc<u8>", Content::Unknown),
+            ("std::boxed::Box<dyn Fn() -> u32>", Content::Unknown),
+            ("&mut u8", Content::Unknown),
+            ("*const u8", Content::Unknown),
+            ("other::Vec<u8>", Content::Unknown),
+        ] {
+            assert_eq!(Definitions::default().content(name), content, "{name}");
+        }
+    }
+}
