@@ -1,23 +1,29 @@
 //! What a notebook shows after each of its [`edits`]. These outputs would double its size, so they are kept in
 //! `broken/NAME.json` beside it, where the book finds them.
+//!
+//! Each edit gets a *trial*: a run of the edited notebook in a new kernel, down to the last cell that the edit shows.
 
-use std::collections::BTreeMap;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::rc::Rc;
 
-use anyhow::{Result, anyhow};
+use anyhow::{Context as _, Result, anyhow};
+use pillars_ipc::Originals;
+use pillars_parse::directives::take_commands;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
 use crate::check::indented;
-use crate::compare::{Difference, differences};
-use crate::document::Document;
+use crate::compare::{Difference, differences, is_ignored};
+use crate::document::{Document, cell_name, has_tag};
 use crate::edits::{self, Edit};
-use crate::execution::{Manner, Outcome, execute};
+use crate::execution::{INTERRUPTED, Manner, Outcome, execute};
 use crate::files::{hint, write_whole};
+use crate::session::RuntimeDir;
 use crate::share::Share;
 
 /// What becomes of the outputs.
@@ -27,60 +33,82 @@ pub enum Purpose {
     Compare,
 }
 
-/// The way of a reader through a notebook, who makes each edit, runs its cells, and takes it back.
-struct Reading {
+/// A notebook with edits, and what its trials have given so far.
+struct Trials<'a> {
+    sound: &'a Document,
     edits: Vec<Edit>,
-    cells: Vec<Value>,
-    /// For each edit, the places in `cells` at which its results appear.
-    results: Vec<Vec<usize>>,
-    code: String,
+    results: Vec<Value>,
+    originals: Originals,
+    had_effects: bool,
 }
 
-impl Reading {
-    fn of(document: &Document) -> Result<Self> {
-        let mut edits = edits::of(document)?;
+impl<'a> Trials<'a> {
+    fn new(sound: &'a Document, originals: PathBuf) -> Result<Self> {
+        let mut edits = edits::of(sound)?;
         edits.retain(|edit| !edit.runs.is_empty());
-        let (all, mut cells, mut results) = (document.cells(), vec![], vec![]);
-        let (mut read, mut to_restore) = (0, vec![]);
-        for edit in &edits {
-            let end =
-                1 + edit.runs.iter().fold(edit.stated_in.max(edit.cell), |end, at| end.max(*at));
-            let unchanged = to_restore.into_iter().chain(read..end);
-            cells.extend(unchanged.map(|at: usize| all[at].clone()));
-            read = read.max(end);
-            to_restore = vec![edit.cell];
-            to_restore.extend(edit.runs.iter().filter(|at| **at != edit.cell));
-            let places = cells.len()..;
-            results.push(
-                places
-                    .zip(&to_restore)
-                    .filter(|it| edit.runs.contains(it.1))
-                    .map(|it| it.0)
-                    .collect(),
-            );
-            for at in &to_restore {
-                let mut cell = all[*at].clone();
-                if *at == edit.cell {
-                    cell["source"] = json!(edit.source);
-                }
-                // A claim that fails is a result.
-                cell["metadata"]["tags"] = json!(["raises-exception"]);
-                cells.push(cell);
-            }
-        }
-        Ok(Self { edits, cells, results, code: hash_of_code(all) })
+
+        // The process that runs cells reports its effects only on Linux, and does not run the shell's commands.
+        let code = sound.cells().iter().filter(|cell| cell["cell_type"] == "code");
+        let mut commands =
+            code.flat_map(|cell| take_commands(cell["source"].as_str().unwrap_or_default()).0);
+        let had_effects = !cfg!(target_os = "linux") || commands.any(|it| it.starts_with('!'));
+        Ok(Self { sound, edits, results: vec![], originals: Originals(originals), had_effects })
     }
 
-    /// The content of the file, from the cells after their run.
-    fn record(&self, ran: &[Value]) -> Value {
-        let one = |(edit, places): (&Edit, &Vec<usize>)| {
-            let cells: Vec<Value> = places.iter().map(|at| light(&ran[*at])).collect();
-            let stated = &edit.stated;
-            json!({ "cell": stated["cell"], "old": stated["old"], "new": stated["new"], "cells": cells })
-        };
-        let edits: Vec<Value> = self.edits.iter().zip(&self.results).map(one).collect();
-        json!({ "version": 1, "code": self.code, "edits": edits })
+    /// The notebook for a trial, unless an earlier one has failed.
+    fn edited(&self, nth: usize) -> Option<Document> {
+        let edit = self.edits.get(nth).filter(|_| self.results.len() == nth)?;
+        let last = edit.runs.iter().fold(edit.cell, |last, at| last.max(*at));
+        let mut cells = self.sound.cells()[..=last].to_vec();
+        cells[edit.cell]["source"] = json!(edit.source);
+        for (at, cell) in cells.iter_mut().enumerate().skip(edit.cell) {
+            // A claim that fails is a result.
+            if !has_tag(cell, "skip-execution") || at == edit.cell || edit.runs.contains(&at) {
+                cell["metadata"]["tags"] = json!(["raises-exception"]);
+            }
+        }
+
+        let mut edited = self.sound.with_cells(cells);
+        edited.variables.push((Originals::VARIABLE, self.originals.0.clone().into()));
+        Some(edited)
     }
+
+    /// Takes the cells of the next trial, after their run.
+    fn add(&mut self, ran: &[Value]) {
+        let Edit { cell, runs, stated, .. } = &self.edits[self.results.len()];
+        for at in [cell].into_iter().chain(runs) {
+            let saved = compile_error(&self.sound.cells()[*at]);
+            if let Some(error) = compile_error(&ran[*at]).filter(|it| Some(*it) != saved) {
+                let (path, name) = (self.sound.path.display(), cell_name(*at, &ran[*at]));
+                return told!(
+                    "{path}: an edit does not compile: {name} fails without {}: {error}",
+                    stated["old"]
+                );
+            }
+        }
+
+        let shown =
+            runs.iter().filter(|at| *at == cell).chain(runs.iter().filter(|at| *at != cell));
+        let cells: Vec<Value> = shown.map(|at| light(&ran[*at])).collect();
+        self.results.push(json!({ "cell": stated["cell"], "old": stated["old"], "new": stated["new"], "cells": cells }));
+    }
+
+    /// Saves the results, or compares them with the saved ones.
+    fn finish(&self, purpose: Purpose) -> Result<Outcome> {
+        if self.results.len() < self.edits.len() {
+            return Ok(Outcome::Failed(None));
+        }
+        let cells = self.sound.cells();
+        let ignored =
+            cells.iter().filter(|cell| is_ignored(cell)).filter_map(|it| it["id"].as_str());
+        let record = json!({ "version": 1, "code": hash_of_code(cells), "edits": self.results });
+        keep(&file_of(&self.sound.path), &record, &ignored.collect(), purpose)
+    }
+}
+
+fn compile_error(cell: &Value) -> Option<&Value> {
+    let error = cell["outputs"].as_array()?.iter().find(|it| it["ename"] == "CompileError")?;
+    Some(&error["evalue"])
 }
 
 /// The book shows the outputs only if it finds the same hash; see `book/edits.py`.
@@ -120,41 +148,80 @@ fn file_of(notebook: &Path) -> PathBuf {
 
 /// Follows the edits of those notebooks that have any. The exit status is 1 if one fails or, for a comparison, differs.
 pub fn follow(documents: &[Document], manner: Manner, purpose: Purpose) -> Result<ExitCode> {
-    let (mut readings, mut runs) = (BTreeMap::new(), vec![]);
-    for document in documents {
-        let reading = Reading::of(document)?;
-        if !reading.edits.is_empty() {
-            runs.push(document.with_cells(reading.cells.clone()));
-            readings.insert(document.path.clone(), reading);
+    let (folder, mut all) = (RuntimeDir::create()?, vec![]);
+    for (nth, document) in documents.iter().enumerate() {
+        all.push(Trials::new(document, folder.0.join(nth.to_string()))?);
+    }
+    all.retain(|trials| !trials.edits.is_empty());
+
+    // The trials of one notebook may write the same files, so they do not run side by side.
+    for nth in 0..all.iter().map(|it| it.edits.len()).max().unwrap_or(0) {
+        let ran = run(all.iter().filter_map(|it| it.edited(nth)).collect(), manner);
+        for trials in all.iter_mut().rev() {
+            let path = trials.sound.path.display();
+            let undone = trials.originals.put_back();
+            trials.had_effects |= undone.with_context(|| format!("cannot put back the files that an edit of {path} has changed; run that notebook again"))?;
+        }
+        let (status, ran) = ran?;
+        if status == ExitCode::from(INTERRUPTED) {
+            return Ok(status);
+        }
+        for trials in &mut all {
+            ran.get(&trials.sound.path).inspect(|it| trials.add(it.cells()));
         }
     }
-    if runs.is_empty() {
-        return Ok(ExitCode::SUCCESS);
+
+    // What a program has written for a trial cannot be put back.
+    let with_effects = all.iter().filter(|it| it.had_effects).map(|it| it.sound.again());
+    let (mut status, _) = run(with_effects.collect(), manner)?;
+    for trials in &all {
+        if trials.finish(purpose)? != Outcome::Fine {
+            status = ExitCode::FAILURE;
+        }
     }
-    let finish = move |ran: Document, outcome, _| {
-        let outputs = ran.cells().iter().flat_map(|cell| cell["outputs"].as_array()).flatten();
-        let mut errors = outputs.filter(|it| it["ename"] == "CompileError");
-        let reading: &Reading = &readings[&ran.path];
-        let is_intended = |error: &&Value| {
-            reading.cells.iter().any(|cell| cell["outputs"][0]["evalue"] == error["evalue"])
-        };
-        if let Some(error) = errors.find(|error| !is_intended(error)) {
-            told!("{}: an edit does not compile: {}", ran.path.display(), error["evalue"]);
-            return Ok(Outcome::Failed(None));
-        }
-        match outcome {
-            Outcome::Fine => keep(&file_of(&ran.path), &reading.record(ran.cells()), purpose),
-            other => Ok(other),
-        }
-    };
-    execute(runs, manner, Share::default(), Rc::new(finish))
+    Ok(status)
 }
 
-fn keep(file: &Path, record: &Value, purpose: Purpose) -> Result<Outcome> {
+/// Runs notebooks, and returns those that have run to their ends.
+fn run(
+    documents: Vec<Document>,
+    manner: Manner,
+) -> Result<(ExitCode, BTreeMap<PathBuf, Document>)> {
+    let all = Rc::new(RefCell::new(BTreeMap::new()));
+    let fine = all.clone();
+    let finish = move |ran: Document, outcome, _| {
+        fine.borrow_mut().extend((outcome == Outcome::Fine).then(|| (ran.path.clone(), ran)));
+        Ok(outcome)
+    };
+    let status = match documents.is_empty() {
+        true => ExitCode::SUCCESS,
+        false => execute(documents, manner, Share::default(), Rc::new(finish))?,
+    };
+    Ok((status, all.take()))
+}
+
+/// A record without the outputs of these cells.
+fn without(mut record: Value, ignored: &BTreeSet<&str>) -> Value {
+    let edits = record.get_mut("edits").and_then(Value::as_array_mut).into_iter().flatten();
+    for cell in edits.filter_map(|edit| edit.get_mut("cells")?.as_array_mut()).flatten() {
+        if cell["id"].as_str().is_some_and(|id| ignored.contains(id)) {
+            cell["outputs"] = json!([]);
+        }
+    }
+    record
+}
+
+fn keep(
+    file: &Path,
+    record: &Value,
+    ignored: &BTreeSet<&str>,
+    purpose: Purpose,
+) -> Result<Outcome> {
     let name = file.display();
     let text = fs::read_to_string(file).unwrap_or_default();
-    let kept: Value = serde_json::from_str(&text).unwrap_or_default();
-    if kept == *record {
+    let kept = without(serde_json::from_str(&text).unwrap_or_default(), ignored);
+    let now = without(record.clone(), ignored);
+    if kept == now {
         told!("{name}: unchanged");
         return Ok(Outcome::Fine);
     }
@@ -162,7 +229,7 @@ fn keep(file: &Path, record: &Value, purpose: Purpose) -> Result<Outcome> {
         let edits = record["edits"].as_array().into_iter().flatten();
         edits.flat_map(|edit| edit["cells"].as_array()).flatten().cloned().collect()
     };
-    for Difference { cell, what } in differences(&cells(&kept), &cells(record)) {
+    for Difference { cell, what } in differences(&cells(&kept), &cells(&now)) {
         told!("{name}: {cell}: the output after an edit has changed:\n{}", indented(&what));
     }
     if purpose == Purpose::Compare {
@@ -174,35 +241,4 @@ fn keep(file: &Path, record: &Value, purpose: Purpose) -> Result<Outcome> {
     written.map_err(|error| anyhow!("cannot write {name}: {error}{}", hint(&error)))?;
     told!("{name}: saved");
     Ok(Outcome::Fine)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_edit_is_taken_back_before_the_reader_goes_on() {
-        let code = |id: &str| json!({ "cell_type": "code", "id": id, "metadata": {}, "source": id, "outputs": [] });
-        let text = |id: &str, cell: &str, runs: &[&str]| {
-            let edits = json!([{ "cell": cell, "old": cell, "new": "broken", "runs": runs }]);
-            json!({ "cell_type": "markdown", "id": id, "metadata": { "pillars": { "edits": edits } }, "source": "" })
-        };
-        let cells = [
-            code("a"),
-            text("1", "a", &["b"]),
-            code("b"),
-            code("c"),
-            text("2", "c", &["c"]),
-            code("d"),
-        ];
-        let notebook =
-            json!({ "cells": cells, "metadata": {}, "nbformat": 4, "nbformat_minor": 5 });
-        let reading =
-            Reading::of(&Document::parse(Path::new("x.ipynb"), &notebook.to_string()).unwrap())
-                .unwrap();
-
-        let run: Vec<&str> = reading.cells.iter().filter_map(|it| it["source"].as_str()).collect();
-        assert_eq!(run, ["a", "", "b", "broken", "b", "a", "b", "c", "", "broken"]);
-        assert_eq!(reading.results, [[4], [9]]);
-    }
 }

@@ -40,12 +40,15 @@ pub struct Difference {
     pub what: String,
 }
 
+/// Whether the outputs of a cell are left out of comparisons.
+pub fn is_ignored(cell: &Value) -> bool {
+    IGNORED.iter().any(|tag| has_tag(cell, tag))
+}
+
 /// The cells whose outputs have changed. Both slices hold the same cells, before and after a run.
 pub fn differences(kept: &[Value], now: &[Value]) -> Vec<Difference> {
     let cells = kept.iter().zip(now).enumerate();
-    let compared = cells.filter(|(_, (cell, _))| {
-        cell["cell_type"] == "code" && !IGNORED.iter().any(|tag| has_tag(cell, tag))
-    });
+    let compared = cells.filter(|(_, (cell, _))| cell["cell_type"] == "code" && !is_ignored(cell));
     compared
         .filter_map(|(index, (kept, now))| {
             let (mut before, after) = (outputs(kept), outputs(now));

@@ -23,6 +23,8 @@ const ENVIRONMENT: &str = "pillars";
 pub struct Document {
     /// The file from which it was read.
     pub path: PathBuf,
+    /// Environment variables for the kernel that runs it.
+    pub variables: Vec<(&'static str, std::ffi::OsString)>,
     root: Value,
     /// The text of that file when it was read.
     text: String,
@@ -55,12 +57,17 @@ impl Document {
         })?;
         check_kernel(&root).with_context(|| format!("cannot run {name}"))?;
         join_lines(&mut root);
-        Ok(Self { path: path.to_owned(), root, text: text.to_owned() })
+        Ok(Self { path: path.to_owned(), variables: vec![], root, text: text.to_owned() })
     }
 
     /// A copy, to run the notebook again.
     pub fn again(&self) -> Self {
-        Self { path: self.path.clone(), root: self.root.clone(), text: self.text.clone() }
+        Self {
+            path: self.path.clone(),
+            variables: vec![],
+            root: self.root.clone(),
+            text: self.text.clone(),
+        }
     }
 
     /// A copy with other cells, to run and not to save.

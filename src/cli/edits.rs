@@ -11,8 +11,7 @@ use crate::document::{Document, cell_name};
 
 /// A change of one cell. Cells are given by their indexes.
 pub struct Edit {
-    /// The cell that proposes it, and the one that is changed.
-    pub stated_in: usize,
+    /// The cell that is changed.
     pub cell: usize,
     /// The whole code of that cell afterwards.
     pub source: String,
@@ -38,13 +37,13 @@ pub fn of(document: &Document) -> Result<Vec<Edit>> {
             || format!("{}: {} has a bad edit", document.path.display(), cell_name(at, cell));
         ensure!(listed.is_null() || listed.is_array(), "{}: `edits` must be a list", place());
         for stated in listed.as_array().into_iter().flatten() {
-            edits.push(read(document.cells(), at, stated).with_context(place)?);
+            edits.push(read(document.cells(), stated).with_context(place)?);
         }
     }
     Ok(edits)
 }
 
-fn read(cells: &[Value], stated_in: usize, stated: &Value) -> Result<Edit> {
+fn read(cells: &[Value], stated: &Value) -> Result<Edit> {
     let code_cell = |id: &Value| {
         let is_it =
             |cell: &Value| id.is_string() && cell["id"] == *id && cell["cell_type"] == "code";
@@ -63,13 +62,7 @@ fn read(cells: &[Value], stated_in: usize, stated: &Value) -> Result<Edit> {
     let runs = &stated["runs"];
     ensure!(runs.is_null() || runs.is_array(), "`runs` must be a list of ids");
     let runs = runs.as_array().into_iter().flatten().map(code_cell).collect::<Result<_>>()?;
-    Ok(Edit {
-        stated_in,
-        cell,
-        source: source.replace(old, text("new")?),
-        runs,
-        stated: stated.clone(),
-    })
+    Ok(Edit { cell, source: source.replace(old, text("new")?), runs, stated: stated.clone() })
 }
 
 #[cfg(test)]
@@ -80,9 +73,8 @@ mod tests {
     #[test]
     fn an_edit_names_one_place() {
         let cells = [json!({ "cell_type": "code", "id": "a", "source": "x + x - y" })];
-        let edit = |stated: Value| {
-            read(&cells, 0, &stated).map(|it| it.source).map_err(|it| it.to_string())
-        };
+        let edit =
+            |stated: Value| read(&cells, &stated).map(|it| it.source).map_err(|it| it.to_string());
         assert_eq!(edit(json!({ "cell": "a", "old": " - y", "new": "" })).unwrap(), "x + x");
         for (stated, told) in [
             (json!({ "cell": "a", "old": "x", "new": "" }), "occurs 2 times"),

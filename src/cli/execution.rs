@@ -147,8 +147,9 @@ async fn one(mut document: Document, how: Rc<How>, finish: Finish) -> Result<Out
     let begun = Instant::now();
     let (mut interrupt, mut terminate) =
         (signals(SignalKind::interrupt())?, signals(SignalKind::terminate())?);
+    let variables = [&how.variables[..], &document.variables].concat();
     let started = tokio::select! {
-        started = Session::start(&dir, &how.variables) => started,
+        started = Session::start(&dir, &variables) => started,
         _ = interrupt.recv() => return Ok(Outcome::Interrupted),
         _ = terminate.recv() => return Ok(Outcome::Interrupted),
     };

@@ -231,10 +231,10 @@ fn connection() -> Result<ConnectionInfo> {
 }
 
 /// A folder that only this user can read; it is removed when this value is dropped.
-struct RuntimeDir(PathBuf);
+pub struct RuntimeDir(pub PathBuf);
 
 impl RuntimeDir {
-    fn create() -> Result<Self> {
+    pub fn create() -> Result<Self> {
         let dir = data_dir()?.join("runtime").join(uuid::Uuid::new_v4().to_string());
         let made = pillars_unix::create_private_folder(&dir);
         made.map_err(|error| anyhow!("cannot create {}: {error}{}", dir.display(), hint(&error)))?;

@@ -6,6 +6,7 @@ mod common;
 mod chapters;
 mod commands;
 mod copies;
+mod edits;
 mod headline;
 mod outline;
 mod planted;
