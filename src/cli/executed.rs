@@ -38,7 +38,12 @@ fn refuse_unless_run(copy: &Document, kept: &Document) -> Result<()> {
         bail!("{name} has other cells than {original}: {cure}");
     }
     // Jupyter's tools record when they ran a cell. `pillars accept` does not, so a mere copy has no such record.
-    let is_left_out = |cell: &Value| must_run(cell) && !cell["metadata"]["execution"].is_object();
+    let has_times = |cell: &Value| {
+        let mut keys =
+            cell["metadata"]["execution"].as_object().into_iter().flat_map(|it| it.keys());
+        keys.any(|key| !key.starts_with("pillars."))
+    };
+    let is_left_out = |cell: &Value| must_run(cell) && !has_times(cell);
     if let Some(index) = copy.cells().iter().position(is_left_out) {
         bail!(
             "{name} has no record of a run of {}: {cure}",

@@ -19,7 +19,7 @@ impl Outputs {
         self.clear_before_next = false;
         cells[index]["execution_count"] = Value::Null;
         if let Some(metadata) = cells[index].get_mut("metadata").and_then(Value::as_object_mut) {
-            // This field has the times of an earlier run.
+            // This field has the times and the stamp of an earlier run.
             metadata.remove("execution");
         }
         self.clear(cells, index);

@@ -19,6 +19,8 @@ CELLS = [
     "nodes + 100",
 ]
 
+OVERLAP = ["let w = 2;", "let overlap = w + 2 > 3;", "overlap", "7"]
+
 # The text, the output and the mark of each cell.
 STATE = """cells => cells.map(cell => [
     [...cell.querySelectorAll(".cm-line")].map(line => line.textContent).join("\\n"),
@@ -105,7 +107,7 @@ class Notebook(Lab):
         with self.subTest("delete and undo"):
             self.press(4, "d", "d")
             self.check(7, 4, 5)
-            self.result(6, "103")
+            self.press(6, "Control+Enter")
             self.press(6, "z")
             self.check(8)
         with self.subTest("cut and paste"):
@@ -126,7 +128,7 @@ class Notebook(Lab):
             self.page.keyboard.press("Control+Shift+Minus")
             self.check(8, *range(8))
             self.result(7, "105")
-            self.check(8, 1, 2, 3, 4, 5, 6)
+            self.check(8)
             self.result(6, "[30, 50, 5]")
             self.check(8)
 
@@ -144,17 +146,116 @@ class Notebook(Lab):
         expect(self.cells.nth(5).locator(".jp-OutputArea-output")).to_have_text(["[40, 7]"])
         self.check(7, 6)
 
-        # A new kernel does not know where the outputs came from.
-        self.choose("Kernel", "Restart Kernel…")
-        self.page.get_by_role("button", name="Confirm Kernel Restart").click()
+        self.restart()
         self.retype(1, "fn quorum(n: u32) -> u32 { n }")
+        self.check(7, 1, 2, 3, 4, 5, 6)
         self.marks.last.click()
         expect(self.cells.last.locator(".jp-OutputArea-output")).to_have_text(["107"])
-        self.check(7, 1, 2, 3, 4, 5)
+        self.check(7)
         self.press(5)
         self.choose("Run", COMMAND)
         expect(self.cells.nth(5).locator(".jp-OutputArea-output")).to_have_text(["[70, 7]"])
         self.check(7)
+
+    def restart(self):
+        self.choose("Kernel", "Restart Kernel…")
+        self.page.get_by_role("button", name="Confirm Kernel Restart").click()
+
+    def save(self):
+        with self.page.expect_response(lambda it: it.request.method == "PUT" and "/api/contents/" in it.url):
+            self.page.keyboard.press("Control+s")
+        expect(self.page.locator(".jp-mod-dirty")).to_have_count(0)
+
+    def api(self, method, path, **options):
+        headers = {"Authorization": f"token {self.token}"}
+        return self.page.request.fetch(f"{self.address}api/{path}", method=method, headers=headers, **options)
+
+    def session(self, name):
+        return next(it for it in self.api("GET", "sessions").json() if it["path"] == name)
+
+    def reopen(self, name):
+        self.page.close()
+        self.open(name)
+
+    def test_marks_survive_saving_and_a_new_kernel(self):
+        self.begin("second-day.ipynb", OVERLAP)
+        self.retype(0, "let w = 1;")
+        self.press(0, "Control+Enter")
+        self.check(4, 1, 2)
+        self.save()
+        nbformat.validate(nbformat.read(self.folder / "files/second-day.ipynb", 4))
+        self.api("DELETE", f"sessions/{self.session('second-day.ipynb')['id']}")
+
+        self.reopen("second-day.ipynb")
+        self.check(4, 1, 2)
+        expect(self.page.locator(".jp-mod-dirty")).to_have_count(0)
+        self.result(2, "false")
+        self.check(4)
+
+    def test_a_run_that_was_not_saved_removes_no_mark(self):
+        self.begin("unsaved.ipynb", OVERLAP)
+        self.retype(0, "let w = 1;")
+        self.save()
+        self.result(2, "false")
+        self.reopen("unsaved.ipynb")
+        self.check(4, 0, 1, 2)
+
+        self.result(2, "false")
+        self.choose("File", "Reload Notebook from Disk")
+        self.page.get_by_role("button", name="Reload").click()
+        self.check(4, 0, 1, 2)
+
+    def test_an_edit_that_a_busy_kernel_never_saw_is_marked(self):
+        self.begin("busy.ipynb", OVERLAP)
+        self.retype(3, 'println!("begun"); std::thread::sleep(std::time::Duration::from_secs(600));')
+        self.press(3, "Control+Enter")
+        expect(self.cells.last.locator(".jp-OutputArea-output")).to_contain_text("begun")
+        self.retype(0, "let w = 1;")
+        self.restart()
+        self.marked(0, 1, 2, 3)
+
+    def test_a_console_and_a_reload_leave_the_marks_on(self):
+        self.begin("console.ipynb", OVERLAP)
+        with self.page.expect_response(lambda it: "/workspaces/" in it.url and "console:" in str(it.request.post_data)):
+            self.choose("File", "New Console for Notebook")
+        self.press(0)
+        self.save()
+        self.page.reload()
+        expect(self.page.locator(".jp-CodeConsole")).to_have_count(1)
+        self.retype(0, "let w = 1;")
+        self.check(4, 0, 1, 2)
+        self.result(2, "false")
+
+    def test_a_second_notebook_of_a_kernel_says_that_it_has_no_marks(self):
+        self.begin("first.ipynb", OVERLAP)
+        self.write("other.ipynb", ["w"])
+        session = {"path": "other.ipynb", "type": "notebook", "kernel": self.session("first.ipynb")["kernel"]}
+        self.api("POST", "sessions", data=session)
+        self.open("other.ipynb")
+        expect(self.page.get_by_text("are not marked here")).to_be_in_viewport()
+        self.page.screenshot(path="/tmp/w/refused.png")
+
+    def test_a_page_without_the_extension_gets_warnings_from_a_kernel_that_had_it(self):
+        self.begin("fallback.ipynb", OVERLAP)
+        self.save()
+        self.disable_extension()
+        self.reopen("fallback.ipynb")
+        self.retype(0, "let w = 1;")
+        for at, words in [(0, "the extension is not connected"), (2, "stale: `overlap`")]:
+            self.press(at, "Control+Enter")
+            expect(self.cells.nth(at)).to_contain_text(words)
+
+    def test_the_command_goes_on_past_a_failed_claim_that_the_cell_does_not_need(self):
+        self.begin("claimed.ipynb", ["let w = 2;", 'claim("Quorums overlap.", w + 2 > 3);', "w"])
+        self.retype(0, "let w = 1;")
+        self.result(2, "1")
+        expect(self.cells.nth(1)).to_contain_text("claim failed")
+
+    def disable_extension(self):
+        config = self.folder / "JUPYTER_CONFIG_DIR/labconfig/page_config.json"
+        config.parent.mkdir(parents=True, exist_ok=True)
+        config.write_text('{"disabledExtensions": {"pillars-notebook": true}}')
+        self.addCleanup(config.unlink)
 
     def begin_in_notebook_7(self, name, codes):
         self.write(name, codes)
@@ -174,10 +275,7 @@ class Notebook(Lab):
         self.check(2)
 
     def test_notebook_7_without_the_extension_runs_cells_and_warns(self):
-        config = self.folder / "JUPYTER_CONFIG_DIR/labconfig/page_config.json"
-        config.parent.mkdir(parents=True)
-        config.write_text('{"disabledExtensions": {"pillars-notebook": true}}')
-        self.addCleanup(config.unlink)
+        self.disable_extension()
         self.begin_in_notebook_7("without.ipynb", ["let nodes = 3;", "let links = nodes * nodes;", "links"])
         outputs = self.cells.last.locator(".jp-OutputArea-output")
         expect(self.page.locator('.jp-Notebook-ExecutionIndicator[data-status="idle"]')).to_have_count(1)

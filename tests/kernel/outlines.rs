@@ -7,13 +7,14 @@ mod common;
 mod shown;
 
 use pillars_engine::Rust;
-use pillars_jupyter::{Cell, CellId, CellNumber, Interpreter, Outlined};
+use pillars_jupyter::{Cell, CellId, CellNumber, Interpreter, Outlined, Stamps};
 use shown::{Shown, plain};
 
 #[derive(Default)]
 struct Client {
     engine: Rust,
     cells: Vec<Outlined>,
+    stamps: Stamps,
     number: CellNumber,
     /// What the cells of the latest action have shown, and the cells that have run.
     shown: String,
@@ -67,6 +68,10 @@ impl Client {
                 self.cells = words.iter().map(|id| self.cells[self.at(id)].clone()).collect()
             }
             "open" => {}
+            "save" => self.stamps = self.engine.stamps(),
+            "restart" => self.engine = Rust::new(),
+            "reopen" => self.engine.set_stamps(&self.stamps),
+            "file" => std::fs::write(words[0], words[1..].join(" ")).unwrap(),
             "marks" => return differs(&self.engine.outdated_cells()),
             "ran" => return differs(&self.ran),
             "shows" => {
@@ -75,8 +80,10 @@ impl Client {
             }
             "says" => return Some(self.shown.clone()).filter(|shown| !shown.contains(rest)),
             _ => {
-                let cell =
-                    Outlined { id: verb.strip_suffix(':').unwrap().into(), code: rest.to_owned() };
+                let cell = Outlined {
+                    id: verb.strip_suffix(':').unwrap().into(),
+                    code: rest.replace("\\n", "\n"),
+                };
                 let at =
                     self.cells.iter().position(|it| it.id == cell.id).unwrap_or(self.cells.len());
                 self.cells.splice(at..self.cells.len().min(at + 1), [cell]);
@@ -89,6 +96,7 @@ impl Client {
 #[test]
 fn outputs_are_marked_and_brought_up_to_date() {
     common::use_home();
+    std::env::set_current_dir(common::scratch("outlines")).unwrap();
     let wanted = std::env::var("SESSION").unwrap_or_default();
     let sessions =
         include_str!("outlines.txt").split("\n## ").skip(1).filter(|it| it.contains(&wanted));
@@ -121,4 +129,21 @@ fn a_warning_is_one_short_line_at_the_end_of_a_long_chain() {
         client.shown,
         "stale: `x1`, `x2`, `x3` and 5 more were made with an outdated `x0`; run cells 2, 3, 4, 5, 6 and 3 more again, and then this one\n36"
     );
+}
+
+/// Notebooks keep their stamps. If a change to the digests fails here, it would mark all their outputs.
+#[test]
+fn a_stamp_of_format_1_is_understood() {
+    let mut client = Client::default();
+    client.act("A: 1 + 1");
+    for (stamp, marks) in [
+        ("1 0 2598e3c1da53a145", "marks"),
+        ("1 0 1", "marks A"),
+        ("unknown", "marks A"),
+        ("", "marks"),
+    ] {
+        client.stamps = [("A".into(), stamp.to_owned())].into();
+        client.act("reopen");
+        assert_eq!(client.act(marks), None, "{stamp}");
+    }
 }

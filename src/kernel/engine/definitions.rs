@@ -21,6 +21,7 @@ mod misfits;
 mod needs;
 mod placement;
 mod projection;
+mod reach;
 mod resets;
 mod scopes;
 #[cfg(test)]

@@ -8,6 +8,7 @@ mod lifetimes;
 mod load;
 mod locations;
 mod logging;
+mod notebook;
 mod notices;
 mod polars;
 mod replay;
@@ -34,14 +35,13 @@ use crate::process::Child;
 use crate::read::read;
 use crate::recovery::log::{Log, Replay};
 use crate::session::SessionState;
-use crate::session::notebook::{Entry, Text};
 use crate::statements::Program;
 use crate::types::Types;
 pub use load::{LeftOut, left_out, with_loaded};
 use notices::Notices;
 use pillars_jupyter::{
     Assistant, Cell, CellError, CellId, CellIo, CellNumber, CommMessage, Interpreter, Interrupter,
-    Language, Outlined,
+    Language, Outlined, Stamps,
 };
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -189,6 +189,7 @@ impl Rust {
         let attributes = self.session.settings.attributes.clone();
         let parts = &self.with_attributes(expanded.as_ref().unwrap_or(parts), cell, io)?;
         self.session.notebook.begin(io.cell_id(), source);
+        self.notices.show(cell.number, self.session.notebook.take_left_out().as_slice(), io);
         let ended = self.run_code(parts, cell, replay, io);
         let has_id = self.session.notebook.end().is_some();
         if has_id && ended.as_ref().is_err_and(|error| error.ename == "CompileError") {
@@ -273,17 +274,6 @@ impl Rust {
         })
     }
 
-    /// Shows the line about the stale values that the cell uses. Unlike a notice, it stays with the outputs that it is about.
-    fn warn(&mut self, io: &dyn CellIo) {
-        match self.session.notebook.warning.take() {
-            Some(warning) if self.session.notebook.has_outline() => {
-                io.display(warning.media(), None)
-            }
-            Some(warning) => io.stderr(&format!("{}\n", warning.plain())),
-            None => {}
-        }
-    }
-
     /// Says which statics and which identities of types have not survived the cell's definitions and commands.
     fn report_resets(&mut self, parts: &Split, io: &dyn CellIo) {
         if !parts.items.is_empty() || !parts.commands.is_empty() || !parts.extern_crates.is_empty()
@@ -300,26 +290,6 @@ impl Rust {
         let (parts, cell) = read(cell, &self.session);
         let writes_items = |name: &str| self.session.definitions.macro_writes_items(name);
         load::with_loaded(parts, cell, &self.session.settings.folder, &writes_items)
-    }
-
-    /// Records in the notebook that a cell has failed, also if one of its commands has.
-    fn note_failure(
-        &mut self,
-        parts: &Split,
-        cell: &Cell,
-        source: &str,
-        error: &CellError,
-        io: &dyn CellIo,
-    ) {
-        self.session.notebook.begin(io.cell_id(), source);
-        let entry = Entry::new(parts, cell, &self.session);
-        let Some(id) = self.session.notebook.end() else { return };
-        if !self.session.notebook.has_run(&id, cell.number) {
-            self.session.notebook = entry.refused(&Default::default(), &self.session);
-            self.session.notebook.end();
-            self.session.notebook.warning = None;
-        }
-        self.session.notebook.failed(&id, ["Interrupted", "NotReady"].contains(&error.ename));
     }
 
     /// A failure that leaves the notebook as it is.
@@ -430,6 +400,7 @@ impl Interpreter for Rust {
         self.notices.clear(io);
         self.cell_number = cell.number;
         self.session.settings.folder = self.surroundings().folder;
+        self.reload();
         let (source, (parts, cell)) = (&cell.code, &self.read(cell));
         let ended = self.run_cell(parts, cell, source, io).and_then(|()| self.run_tests(parts, io));
         if let Err(error) = &ended {
@@ -440,19 +411,27 @@ impl Interpreter for Rust {
         if let Err(error) = &ended {
             self.note_failure(parts, cell, source, error, io);
         }
+        self.reload();
         self.types.update(&self.session, self.started.as_ref().map(|started| &started.compiler));
         ended.map_err(|error| self.blame_variables(parts, error))
     }
 
     fn set_outline(&mut self, cells: &[Outlined]) {
-        let parse = |code: &str| {
-            let (parts, cell) =
-                self.read(&Cell { code: code.to_owned(), number: self.cell_number });
-            Text::new(code, &parts, cell.number, &self.session)
-        };
         let mut notebook = self.session.notebook.clone();
-        notebook.set_outline(cells, &parse);
+        notebook.set_outline(cells, &|code| self.text_of(code));
         self.session.notebook = notebook;
+    }
+
+    fn forget_outline(&mut self) {
+        self.session.notebook.forget_outline();
+    }
+
+    fn set_stamps(&mut self, stamps: &Stamps) {
+        self.session.notebook.set_stamps(stamps);
+    }
+
+    fn stamps(&self) -> Stamps {
+        self.session.notebook.stamps()
     }
 
     fn outdated_cells(&self) -> Vec<CellId> {
@@ -460,6 +439,7 @@ impl Interpreter for Rust {
     }
 
     fn needed_by(&mut self, id: &CellId) -> Vec<CellId> {
+        self.reload();
         self.session.needed_by(id)
     }
 

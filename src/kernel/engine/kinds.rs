@@ -1,6 +1,6 @@
 //! Classifies variables by their types. The kernel and `pillars export` both decide by these tables.
 
-use crate::parse::{has_word, words};
+use crate::parse::{MethodCall, has_word, words};
 
 /// A kind of guard: a value that holds a lock, or a borrow of a `RefCell`.
 pub struct Guard {
@@ -49,16 +49,22 @@ impl Guard {
     }
 }
 
-/// The calls that would block or panic while a variable of this type lives, which `statement` has made.
-pub fn blocked_by(type_name: &str, statement: &str) -> Vec<String> {
+/// The calls that would block or panic while a variable of this type lives, which one of `calls` has made.
+pub fn blocked_by(type_name: &str, calls: &[MethodCall]) -> Vec<String> {
     let names = words(type_name);
     let guards = GUARDS.iter().filter(|guard| names.iter().any(|name| guard.is(name)));
-    let calls = guards.filter_map(|guard| {
-        let (before, _) = statement.split_once(&format!(".{}()", guard.made_by))?;
-        let lock = before.trim_end().rsplit([' ', '(', '&', '*', '=']).next()?;
-        Some(guard.blocks.iter().map(move |call| format!("{lock}.{call}")))
+    let blocked = guards.flat_map(|guard| {
+        let makers =
+            calls.iter().filter(|call| call.method.trim_start_matches("try_") == guard.made_by);
+        makers.flat_map(|lock| guard.blocks.iter().map(|call| format!("{}.{call}", lock.receiver)))
     });
-    calls.flatten().collect()
+    blocked.collect()
+}
+
+/// Whether a call is this one of [`blocked_by`].
+pub fn is_blocked(call: &MethodCall, blocked: &str) -> bool {
+    let rest = blocked.strip_prefix(&format!("{}.{}", call.receiver, call.method));
+    matches!(rest, Some("()" | "(..)")) || rest == Some("().unwrap()") && call.is_unwrapped
 }
 
 /// What the values of a type contain.

@@ -118,8 +118,8 @@ impl Knowledge {
         let Job { parts, cell, .. } = job;
         let mut session = self.define(job, session)?;
         let steps = Step::all(parts, cell.number, &session.definitions, &session.variables);
-        let steps = self.rerun.steps(steps, cell);
-        self.notes.extend(end_guards(&steps, cell, &self.rerun.guards, &mut session));
+        let mut steps = self.rerun.steps(steps, cell);
+        self.notes.extend(end_guards(&mut steps, cell, &self.rerun.guards, &mut session));
         // An import is checked at once, if necessary in a program of its own. Otherwise the next cell would fail.
         if steps.is_empty() && parts.items.iter().all(|item| item.kind != Kind::Import) {
             return Ok(Some((session, Plan::default())));

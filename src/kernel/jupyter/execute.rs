@@ -3,7 +3,7 @@
 
 use crate::cell_number::CellNumber;
 use crate::content::{self, showing, with, without};
-use crate::interpreter::{Cell, CellError, CommMessage, CommStep, Interpreter};
+use crate::interpreter::{Cell, CellError, CellIo as _, CommMessage, CommStep, Interpreter};
 use crate::kernel::{Kernel, Replies};
 use crate::notebook::Extension;
 use crate::queue::{EXECUTE, Queue};
@@ -103,7 +103,13 @@ impl Executor {
             kernel.iopub.send("execute_input", json!(input), &request.header);
         }
         let cell = Cell { code, number: self.number };
+        self.extension.before_cell(request, &mut *self.interpreter).inspect(|told| io.stderr(told));
         let ended = guarded(|| self.interpreter.execute(&cell, &io));
+        let stamp =
+            guarded(|| Ok(self.extension.after_cell(request, ended.is_err(), &*self.interpreter)));
+        if let Ok(Some((comm, news))) = stamp {
+            kernel.iopub.send("comm_msg", content::comm_msg(comm, news), &request.header);
+        }
         let pages = io.pages.into_inner();
         let reply = ExecuteReply {
             execution_count,
@@ -180,7 +186,7 @@ impl Executor {
             return self.interpreter.comm(&message, &io);
         }
         let id = message.id.clone();
-        let taken = self.extension.take(message, &mut *self.interpreter);
+        let taken = self.extension.take(message, request, &mut *self.interpreter);
         if let Some(Some(answer)) = &taken {
             self.kernel.iopub.send(
                 "comm_msg",

@@ -33,6 +33,17 @@ pub trait Interpreter: Send + 'static {
     /// Takes the code cells of the notebook, in order.
     fn set_outline(&mut self, _cells: &[Outlined]) {}
 
+    /// Goes on with the ids of cells alone, until the next outline.
+    fn forget_outline(&mut self) {}
+
+    /// Takes the stamps of the outputs that a page shows for the latest outline.
+    fn set_stamps(&mut self, _stamps: &Stamps) {}
+
+    /// The stamps that these outputs are to be saved with.
+    fn stamps(&self) -> Stamps {
+        Stamps::new()
+    }
+
     /// The cells of the outline whose outputs are out of date.
     fn outdated_cells(&self) -> Vec<CellId> {
         vec![]
@@ -161,6 +172,9 @@ pub struct Cell {
 
 /// Identifies a cell of a notebook through all its edits.
 pub type CellId = Arc<str>;
+
+/// For each cell, a text that tells what its output was made from. It is empty for an output that was saved without one.
+pub type Stamps = std::collections::BTreeMap<CellId, String>;
 
 /// A code cell of the notebook, whether it has run or not.
 #[derive(Clone, Debug, serde::Deserialize)]

@@ -1,5 +1,6 @@
 //! Which names a statement reads. The engine learns from this what a value was made from. No decision about memory rests on it.
 
+use super::methods::{MethodCall, method_calls};
 use super::outline::tokens;
 use ra_ap_syntax::ast::{self, AstNode};
 use ra_ap_syntax::{NodeOrToken, SyntaxKind, SyntaxNode, SyntaxToken};
@@ -19,6 +20,10 @@ pub struct Flow {
     pub touches: BTreeSet<String>,
     /// The names after a `.` or a `::`.
     pub calls: BTreeSet<String>,
+    /// The methods that it calls while it runs.
+    pub methods: Vec<MethodCall>,
+    /// Whether it is a `let` that only makes a closure.
+    pub is_closure: bool,
 }
 
 impl Flow {
@@ -28,7 +33,13 @@ impl Flow {
         let all: Vec<SyntaxToken> = all.filter(|token| !token.kind().is_trivia()).collect();
         let text = |at: Option<usize>| at.and_then(|at| all.get(at)).map_or("", |it| it.text());
         let locals = locals(node);
-        let mut flow = Self { tokens: tokens(node, &|_| false), ..Self::default() };
+        let value = ast::LetStmt::cast(node.clone()).and_then(|it| it.initializer());
+        let mut flow = Self {
+            tokens: tokens(node, &|_| false),
+            methods: method_calls(node),
+            is_closure: matches!(value, Some(ast::Expr::ClosureExpr(_))),
+            ..Self::default()
+        };
         for (at, token) in all.iter().enumerate() {
             let before = |by: usize| text(at.checked_sub(by));
             let after = |by: usize| text(Some(at + by));
@@ -73,12 +84,19 @@ impl Flow {
         self.reads.extend(part.reads);
         self.touches.extend(part.touches);
         self.calls.extend(part.calls);
+        self.methods.extend(part.methods);
     }
 
     /// The flow of a text that has not been parsed: it may use each of its words in any way.
     pub(crate) fn of_words(text: &str) -> Self {
         let all: BTreeSet<String> = super::words(text).into_iter().collect();
-        Self { tokens: text.to_owned(), reads: all.clone(), touches: all.clone(), calls: all }
+        Self {
+            tokens: text.to_owned(),
+            reads: all.clone(),
+            touches: all.clone(),
+            calls: all,
+            ..Self::default()
+        }
     }
 }
 

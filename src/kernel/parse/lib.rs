@@ -21,6 +21,7 @@ mod last;
 mod loops;
 pub mod macros;
 mod mentions;
+mod methods;
 mod modules;
 pub mod nesting;
 pub mod old;
@@ -42,6 +43,7 @@ pub use bindings::Binding;
 pub use flow::Flow;
 pub use items::{Item, Kind, Space};
 pub use mentions::Mentions;
+pub use methods::MethodCall;
 pub use modules::{Joined, Unloadable};
 pub use origin::{LoadedText, Origin};
 pub use settings::Settings;
@@ -64,6 +66,8 @@ use std::collections::BTreeSet;
 pub struct Split {
     /// The commands that lead the cell: `:dep ...`, `!ls`.
     pub commands: Vec<String>,
+    /// The files that its `:load` commands have read, or have looked for.
+    pub loaded: BTreeSet<std::path::PathBuf>,
     /// Attributes of the whole program: `#![allow(..)]`.
     pub attributes: Vec<String>,
     /// Definitions, in order.

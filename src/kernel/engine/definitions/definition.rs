@@ -55,7 +55,7 @@ pub struct Definition {
     pub since: CellNumber,
     /// How its statics are told from those of an equal definition, so that they start afresh.
     pub fresh: Option<Fresh>,
-    pub units: OnceLock<Vec<Unit>>,
+    pub units: OnceLock<Vec<Arc<Unit>>>,
     /// For a type, the paths of the types in it, unless it hides some.
     pub parts: OnceLock<Option<Vec<String>>>,
 }

@@ -24,6 +24,7 @@ pub struct Unit {
     pub key: String,
     /// The digest of its text, without comments.
     pub digest: Digest,
+    pub is_import: bool,
     /// The names that it defines, also inside of it.
     pub gives: BTreeSet<String>,
     pub(super) words: BTreeSet<String>,
@@ -31,6 +32,11 @@ pub struct Unit {
 }
 
 impl Unit {
+    /// The names that its text uses, with those of methods.
+    pub fn mentions(&self) -> impl Iterator<Item = &String> {
+        self.words.iter().chain(&self.calls)
+    }
+
     /// Whether one of these words names it, or the trait that it implements.
     pub fn is_among(&self, named: &BTreeSet<String>) -> bool {
         match self.name.split_once(' ') {

@@ -32,6 +32,7 @@ pub fn with_loaded(
         make_room_for(&mut loaded.parts.tests, own);
     }
     parts.items.iter().for_each(|own| make_room_for(&mut loaded.parts.items, own));
+    parts.loaded.append(&mut loaded.parts.loaded);
     let Split { items, tests, in_items, extern_crates, .. } = loaded.parts;
     // The cell's result depends on the loaded code, as on its own text.
     cell.code.extend(items.iter().map(|item| format!("\n\n{}", item.piece.text)));
@@ -90,6 +91,7 @@ impl<'a> Loaded<'a> {
 
     /// Adds the definitions of a notebook or a Rust file, unless it has been added before.
     fn add(&mut self, file: &Path) -> Result<(), Unloadable> {
+        self.parts.loaded.insert(file.to_owned());
         let path = file.canonicalize().ok();
         if path.clone().is_some_and(|path| !self.files.insert(path)) {
             return Ok(());

@@ -19,7 +19,7 @@ impl Rust {
     }
 
     /// Whether a run has had an effect. Only on Linux does the process notice that by itself.
-    pub(super) fn had_effects(&self, program: &Program, outcome: &Outcome) -> bool {
+    fn had_effects(&self, program: &Program, outcome: &Outcome) -> bool {
         outcome.had_effects
             || !cfg!(target_os = "linux") && EFFECTS.iter().any(|it| self.mentions(program, it))
     }
@@ -27,9 +27,13 @@ impl Rust {
     /// Logs a run. The session is still as the run has found it.
     pub(super) fn log_run(&mut self, program: &Program, ended: &Ended, cell: &Cell, asked: Replay) {
         let outcome = &ended.outcome;
+        let had_effects = self.had_effects(program, outcome);
+        if had_effects || outcome.is_complete {
+            self.session.notebook.note_effects(had_effects);
+        }
         let replay = match asked {
             _ if ended.was_interrupted() => Replay::Never,
-            Replay::WithoutEffects if self.had_effects(program, outcome) => Replay::HadEffects,
+            Replay::WithoutEffects if had_effects => Replay::HadEffects,
             asked => asked,
         };
 
@@ -107,5 +111,6 @@ impl Rust {
         let touched = program.access.touched.iter();
         let saved = touched.filter(|id| self.log.value(id).has_destructor).cloned().collect();
         self.log_drops(saved, false);
+        self.session.notebook.note_effects(true);
     }
 }

@@ -71,6 +71,11 @@ impl Rust {
         let before = self.session.names();
         self.session.lose(&|id| !ledger.present.contains(id));
         self.log.events = done;
+        for variable in self.session.variables.values() {
+            if ledger.doubts.get(&variable.id).is_some_and(|it| matches!(it, Doubt::Skipped(_))) {
+                self.session.notebook.doubt(variable, self.log.is_data(&variable.id));
+            }
+        }
 
         let ids = self.session.variables.values().map(|it| &it.id);
         let report = Report {

@@ -6,13 +6,16 @@
 //! |---|---|---|
 //! | no ids | nothing: each cell only adds to the session | |
 //! | the id of each cell that runs | the latest text of each cell that has run, and the order of their first runs | `stale` |
-//! | an *outline*: the ids and texts of all cells, in order | what a run from top to bottom would give each cell | `expected` |
+//! | an *outline*: the ids and texts of all cells, in order | what a run from top to bottom would give each cell | `expected`, `refresh` |
+//! | the *stamps* that it has saved with the outputs | what each output was made from, also in another session | `outputs` |
 //!
 //! These records decide only what the user is told, and what a cell replaces (`rerun`). Memory safety does not rest on them.
 
 mod entry;
 mod expected;
 mod making;
+mod outputs;
+mod refresh;
 pub mod rerun;
 mod stale;
 mod text;
@@ -22,9 +25,10 @@ use crate::definitions::Definitions;
 use crate::definitions::units::{Digest, digest};
 use crate::language::gone;
 use crate::session::{Ended, SessionState};
-use crate::variable::Variables;
+use crate::variable::{Variable, Variables};
 pub use entry::Entry;
 use making::{Making, Memo, Played, Values};
+use outputs::Outputs;
 use pillars_jupyter::{CellId, CellNumber, Outlined};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -35,12 +39,12 @@ pub use warning::Warning;
 /// The notebook.
 #[derive(Clone, Debug, Default)]
 pub struct Notebook {
-    /// The cell that is being compiled, if it is one of the notebook, and the digest of its tokens.
-    running: Option<(CellId, Digest)>,
+    /// The cell that is being compiled, if it is one of the notebook, and its source.
+    running: Option<(CellId, Arc<str>)>,
     /// The cells of the outline, or else those that have run, in the order of their first runs.
     places: Vec<Place>,
-    /// The first outline, from which the outputs stem that no run of this session has replaced.
-    opened: Option<Arc<Vec<Place>>>,
+    has_outline: bool,
+    outputs: Outputs,
     /// The latest run of each cell, also of those that have left the outline.
     runs: BTreeMap<CellId, Arc<Run>>,
     /// How each variable, and each static that can change, got its value.
@@ -55,6 +59,8 @@ pub struct Notebook {
     reported: BTreeMap<String, (CellNumber, CellNumber)>,
     /// The cells whose next runs get nothing that a run from top to bottom would not give them.
     strict: BTreeSet<CellId>,
+    /// The goal of the command for stale cells, and the cells that it has left out.
+    left_out: Option<(CellId, Vec<CellId>)>,
     /// What changes when the running cell has ended.
     ending: Option<Arc<Ending>>,
     /// The warning about the running cell, and the run that it replaces, until the interpreter takes them.
@@ -78,11 +84,14 @@ struct Run {
     /// The number beside the cell, and that of its first run.
     number: CellNumber,
     first: CellNumber,
+    /// The latest run that differed from the one before it, by its text or by what it found.
+    changed: Option<CellNumber>,
     text: Arc<Text>,
     /// The latest text that has compiled, and the number of its run.
     compiled: Option<(CellNumber, Arc<Text>)>,
     /// What the text has made of the values that it found.
     played: Arc<Played>,
+    has_failed: bool,
     /// Whether something else than its code has ended it, such as an interrupt.
     is_cut_short: bool,
 }
@@ -113,7 +122,7 @@ impl Notebook {
 
     /// Whether the client sends outlines.
     pub fn has_outline(&self) -> bool {
-        self.opened.is_some()
+        self.has_outline
     }
 
     /// The text of a cell. That of a run knows what its macros define.
@@ -135,18 +144,69 @@ impl Notebook {
         let place = |Outlined { id, code }: &Outlined| {
             let source = Some(digest(code));
             let same =
-                old.get(id).filter(|it| it.source == source || it.text.tokens == tokens_of(code));
+                old.get(id).filter(|it| it.source == source || it.text.typed == tokens_of(code));
             let text = same.map_or_else(|| Arc::new(parse(code)), |it| it.text.clone());
             Place { id: id.clone(), source, text }
         };
         self.places = cells.iter().filter(|cell| seen.insert(&cell.id)).map(place).collect();
-        self.opened.get_or_insert_with(|| Arc::new(self.places.clone()));
+        self.reload(parse);
+
+        if !std::mem::replace(&mut self.has_outline, true) {
+            let saved = self.places.iter().filter(|place| !self.runs.contains_key(&place.id));
+            self.set_stamps(&saved.map(|place| (place.id.clone(), String::new())).collect());
+        }
+    }
+
+    /// Goes on without an outline. The cells that have run keep their order.
+    pub fn forget_outline(&mut self) {
+        let as_run = |Place { id, .. }: &Place| {
+            Some(Place { id: id.clone(), source: None, text: self.runs.get(id)?.text.clone() })
+        };
+        self.places = self.places.iter().filter_map(as_run).collect();
+        self.has_outline = false;
+        self.strict.clear();
+    }
+
+    /// Whether a file that a cell loads has changed since the cell was parsed.
+    pub fn has_changed_files(&self) -> bool {
+        self.places.iter().any(|place| place.text.has_changed_files())
+    }
+
+    /// Parses those cells again.
+    pub fn reload(&mut self, parse: &dyn Fn(&str) -> Text) {
+        for place in self.places.iter_mut().filter(|place| place.text.has_changed_files()) {
+            place.text = Arc::new(parse(&place.text.source));
+        }
+    }
+
+    /// Whether the latest run of a cell has compiled its present text.
+    fn has_compiled(&self, place: &Place) -> bool {
+        let run = self.runs.get(&place.id);
+        run.is_some_and(|run| !run.is_refused() && run.text.tokens == place.text.tokens)
+    }
+
+    /// Records whether the running cell has had effects.
+    pub fn note_effects(&mut self, had_effects: bool) {
+        let Some((id, _)) = &self.running else { return };
+        match had_effects {
+            true => self.outputs.with_effects.insert(id.clone()),
+            false => self.outputs.with_effects.remove(id),
+        };
+    }
+
+    /// Records that a recovery has skipped a run that may have changed this variable. For a value of unknown content, that
+    /// counts only if an ordinary run would count as a change too.
+    pub fn doubt(&mut self, variable: &Variable, is_data: bool) {
+        let making = self.values.get_mut(&variable.id.name);
+        if let Some(making) = making.filter(|it| is_data || variable.mutable || it.is_shared) {
+            *making = Arc::new(making.doubtful());
+        }
     }
 
     /// Says from which cell the next code comes. A cell that the outline lacks belongs to a console, or to another notebook.
     pub fn begin(&mut self, id: Option<CellId>, code: &str) {
         let id = id.filter(|id| !self.has_outline() || self.index(id).is_some());
-        self.running = id.map(|id| (id, tokens_of(code)));
+        self.running = id.map(|id| (id, code.into()));
     }
 
     /// Ends what [`Self::begin`] has begun, and returns the cell.
@@ -164,7 +224,8 @@ impl Notebook {
         // The client runs none of the cells that it has queued.
         self.strict.clear();
         if let Some(run) = self.runs.get_mut(id) {
-            Arc::make_mut(run).is_cut_short = is_cut_short;
+            let run = Arc::make_mut(run);
+            (run.has_failed, run.is_cut_short) = (true, is_cut_short);
         }
     }
 
@@ -216,7 +277,7 @@ impl SessionState {
                 _ if !is_complete && (making.is_change || making.is_of_static()) => {
                     Arc::new(making.unfinished())
                 }
-                _ if !is_complete => continue,
+                _ if !is_complete && making.is_of_variable() => continue,
                 // A clone that is moved into a thread leaves the earlier variable of its name.
                 Some(old) if is_older && !making.is_change => {
                     Arc::new(making.bound_by(&old.binder))
@@ -237,7 +298,7 @@ impl SessionState {
     /// Whether a value of this name exists, or waits for its type.
     fn has_value(&self, making: &Making) -> bool {
         let name = &making.name;
-        making.is_of_static() || self.variables.contains_key(name) || self.waits(name)
+        !making.is_of_variable() || self.variables.contains_key(name) || self.waits(name)
     }
 
     fn remove_variables(&mut self, names: &BTreeSet<String>) -> Option<String> {

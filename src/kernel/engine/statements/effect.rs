@@ -98,7 +98,7 @@ impl Compiled<'_> {
         let borrows = is_shared
             || (is_open || is_linked || facts.tied.contains(name)) && may_borrow(&type_name);
         let is_plain = !borrows && self.can_write(&type_name);
-        let blocks = blocked_by(&type_name, &code);
+        let blocks = blocked_by(&type_name, &self.steps[placed.step].statement.flow.methods);
         Some(Variable {
             blocks: placed.takes.map_or(blocks, |old| old.blocks.clone()),
             cell: placed.takes.map_or(self.cell, |old| old.cell),

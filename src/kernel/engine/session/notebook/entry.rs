@@ -24,17 +24,17 @@ pub struct Entry {
 impl Entry {
     pub fn new(parts: &Split, cell: &Cell, session: &SessionState) -> Self {
         let (mut notebook, number) = (session.notebook.clone(), cell.number);
-        let text = || Text::new(&cell.code, parts, number, session);
-        let Some((id, tokens)) = notebook.running.clone() else {
-            let text = (!notebook.places.is_empty()).then(|| Arc::new(text()));
+        let text = |source: &str| Text::new(source, parts, number, session);
+        let Some((id, source)) = notebook.running.clone() else {
+            let text = (!notebook.places.is_empty()).then(|| Arc::new(text(&cell.code)));
             return Self { notebook, number, at: None, text };
         };
-        let text = Arc::new(Text { tokens, ..text() });
+        let text = Arc::new(text(&source));
         let place = Place { id: id.clone(), source: None, text: text.clone() };
         let at = notebook.index(&id).unwrap_or(notebook.places.len());
         notebook.places.splice(at..notebook.places.len().min(at + 1), [place]);
-        // The same tokens may mean something else than before, as after `:load`.
-        if let Some(run) = notebook.runs.get_mut(&id).filter(|run| run.text.tokens == tokens) {
+        // The same tokens may mean something else than before, if a macro has changed.
+        if let Some(run) = notebook.runs.get_mut(&id).filter(|run| run.text.tokens == text.tokens) {
             Arc::make_mut(run).text = text.clone();
         }
         Self { notebook, number, at: Some(at), text: Some(text) }
@@ -70,6 +70,7 @@ impl Entry {
         let is_edit = previous.as_ref().is_some_and(|run| run.text.tokens != text.tokens);
         notebook.replaced = previous.and_then(|run| Some(run.compiled.as_ref()?.0));
         text.hides.iter().for_each(|name| drop(notebook.values.remove(name)));
+        notebook.values.retain(|_, it| !it.is_of_test() || it.cell != id);
         let mut values = notebook.values.clone();
         values.retain(|name, _| !rerun.hidden.contains(name));
         let (gone, number) = (self.left_behind(&text), self.number);
@@ -113,7 +114,7 @@ impl Entry {
                 notebook.places.iter().filter(|it| !notebook.runs.contains_key(&it.id));
             others.any(|place| place.text.binds(name))
         };
-        let names = own.filter(|it| !it.is_of_static()).map(|making| &making.name);
+        let names = own.filter(|it| it.is_of_variable()).map(|making| &making.name);
         names.filter(|it| !text.binds(it) && !is_used(it) && !has_moved(it)).cloned().collect()
     }
 
@@ -131,7 +132,13 @@ impl Entry {
         let mut played = notebook.play(&id, &text, values, &visible);
         let Some(at) = at else { return (notebook, Arc::new(played)) };
         let previous = notebook.runs.get(&id);
+        let is_as_before = match previous {
+            Some(run) => run.played.shown(false) == played.shown(false),
+            None => notebook.was_opened_with(&id, &text),
+        };
         let mut run = Run {
+            changed: if is_as_before { previous.and_then(|run| run.changed) } else { Some(number) },
+            has_failed: false,
             number,
             first: previous.map_or(number, |run| run.first),
             compiled: has_compiled
@@ -143,10 +150,11 @@ impl Entry {
         };
         notebook.runs.insert(id.clone(), Arc::new(run.clone()));
         notebook.strict.remove(&id);
+        notebook.outputs.replace(&id);
         let mut session = SessionState { notebook, ..session.clone() };
         let flaws = session.check(at);
         for making in played.made.values_mut().filter(|_| !flaws.is_empty()) {
-            let used = making.inputs.keys().chain(making.units().map(|(_, (_, name))| name));
+            let used = making.inputs.keys().chain(making.units().map(|unit| &unit.name));
             Arc::make_mut(making).flaws =
                 used.filter(|name| flaws.contains(*name)).cloned().collect();
         }

@@ -5,9 +5,10 @@
 //! unless a file, a clock or a thread has interfered.
 
 use super::Notebook;
-use super::text::{Class, Known, Text};
+use super::text::{Class, Known, TEST, Text};
 use crate::definitions::Definitions;
-use crate::definitions::units::{Digest, Mentioned, Reach, digest};
+use crate::definitions::units::{Digest, Mentioned, Reach, Unit, digest};
+use crate::kinds;
 use crate::parse::{Binding, Form, Statement};
 use crate::session::STATICS;
 use parking_lot::Mutex;
@@ -36,7 +37,7 @@ type Uses = BTreeMap<String, Option<Evidence>>;
 /// How a cell has bound or changed a value.
 #[derive(Clone, Debug, Default)]
 pub struct Making {
-    /// The name of the variable, or [`STATICS`] and the name of a unit with statics.
+    /// The name of the variable, or [`STATICS`] and the name of a unit with statics, or [`TEST`] and that of a test.
     pub name: String,
     /// This cell, and the one that has bound the value.
     pub cell: CellId,
@@ -52,11 +53,15 @@ pub struct Making {
     pub reaches: BTreeMap<Digest, Arc<Reach>>,
     /// The names of those inputs and units that came from the wrong cell.
     pub flaws: BTreeSet<String>,
-    /// The user's types that the value may have.
+    /// Whether it may lack a change, because the recovery from a crash has skipped that.
+    pub is_doubtful: bool,
+    /// The user's types that the value may have. For a test, its words.
     types: BTreeSet<String>,
     is_mutable: bool,
     /// Whether it can change without being `mut`.
     pub is_shared: bool,
+    /// Whether its type hides what it contains.
+    is_opaque: bool,
     /// Whether it is declared, and waits for its assignment.
     is_unset: bool,
     /// The values that it may stand for: using it reads them, and may change them.
@@ -66,6 +71,15 @@ pub struct Making {
 impl Making {
     pub fn is_of_static(&self) -> bool {
         self.name.strip_prefix(STATICS).is_some_and(|rest| rest.starts_with(' '))
+    }
+
+    pub fn is_of_test(&self) -> bool {
+        self.name.starts_with(TEST)
+    }
+
+    /// Whether it is a variable, and not a part of the definitions.
+    pub fn is_of_variable(&self) -> bool {
+        !self.is_of_static() && !self.is_of_test()
     }
 
     /// The making of one of the values that a statement with this result binds or changes.
@@ -78,6 +92,10 @@ impl Making {
         Self { fingerprint: digest((self.fingerprint, "unfinished")), ..self.clone() }
     }
 
+    pub fn doubtful(&self) -> Self {
+        Self { is_doubtful: true, ..self.unfinished() }
+    }
+
     pub fn bound_by(&self, binder: &CellId) -> Self {
         Self { binder: binder.clone(), ..self.clone() }
     }
@@ -87,9 +105,9 @@ impl Making {
         std::iter::successors(Some(self), |it| it.inputs.get(&it.name))
     }
 
-    /// The digest, the key and the name of each unit that it may be made with.
-    pub fn units(&self) -> impl Iterator<Item = (&Digest, &(String, String))> {
-        self.reaches.values().flat_map(|reach| &reach.units)
+    /// The units that it may be made with.
+    pub fn units(&self) -> impl Iterator<Item = &Arc<Unit>> {
+        self.reaches.values().flat_map(|reach| reach.units.values())
     }
 }
 
@@ -101,8 +119,8 @@ pub struct Played {
     /// The values that it reads, and those of them that it names.
     pub inputs: Values,
     pub named: BTreeSet<String>,
-    /// The key and the name of each unit that it may use.
-    pub units: BTreeMap<Digest, (String, String)>,
+    /// The units that it may use.
+    pub units: BTreeMap<Digest, Arc<Unit>>,
     /// The fingerprint of its output, and that of its errors if it does not compile.
     output: Digest,
     errors: Digest,
@@ -125,7 +143,7 @@ pub struct Visible<'a> {
 impl<'a> Visible<'a> {
     pub fn new(definitions: &'a Definitions, withheld: &'a BTreeSet<Digest>) -> Self {
         let units = definitions.units().map(|unit| unit.digest).filter(|it| !withheld.contains(it));
-        Self { definitions, withheld, digest: digest(BTreeSet::from_iter(units)) }
+        Self { definitions, withheld, digest: digest(Vec::from_iter(units)) }
     }
 }
 
@@ -192,7 +210,7 @@ impl Notebook {
     ) -> Played {
         let reach = |mentioned: Mentioned| {
             let key = digest((visible.digest, &mentioned));
-            self.memo.reaches.get(key, || visible.definitions.reach(mentioned, visible.withheld))
+            self.memo.reaches.get(key, || visible.definitions.reach(&mentioned, visible.withheld))
         };
         let mut play = Play { id, text, values, own: BTreeMap::new(), played: Played::default() };
         let mut defined = Mentioned::default();
@@ -200,24 +218,22 @@ impl Notebook {
         let needed = reach(defined);
         play.played.units.clone_from(&needed.units);
         for (name, &unit) in &text.statics {
-            let (name, cell) = (format!("{STATICS} {name}"), id.clone());
-            let (binder, is_shared) = (id.clone(), true);
-            let making = Making {
-                name,
-                cell,
-                binder,
-                is_shared,
-                fingerprint: unit,
-                statements: unit,
-                ..Making::default()
-            };
-            play.own.insert(making.name.clone(), making);
+            play.define(format!("{STATICS} {name}"), unit, BTreeSet::new());
         }
-        let statements = text.statements.iter().zip(self.known(id, text));
-        let fingerprints =
-            statements.map(|((tokens, it), known)| play.statement(*tokens, it, &known, &reach));
+        for (name, (tokens, words)) in &text.tests {
+            play.define(name.clone(), *tokens, words.clone());
+        }
+
+        let mut fingerprints = vec![];
+        for ((tokens, statement), known) in text.statements.iter().zip(self.known(id, text)) {
+            let is_shown = text.shows_value && fingerprints.len() + 1 == text.statements.len();
+            let reach = |it: Mentioned| reach(Mentioned { formats: it.formats || is_shown, ..it });
+            fingerprints.push(play.statement(*tokens, statement, &known, &reach));
+        }
+        fingerprints.extend(text.has_command(":test").then(|| play.tests(&reach)));
+
         // The kernel compiles a definition again when those that it uses change, so their texts matter only to its errors.
-        let output = digest((text.tokens, Vec::from_iter(fingerprints), needed.keys));
+        let output = digest((text.tokens, fingerprints, needed.keys()));
         let made = play.own.into_iter().map(|(name, making)| (name, Arc::new(making))).collect();
         Played { made, output, errors: digest((output, needed.texts)), ..play.played }
     }
@@ -239,8 +255,39 @@ impl Play<'_> {
         self.own.get(name).or_else(|| earlier().map(|it| &**it))
     }
 
+    /// Adds a static or a test, which is made from nothing but its text.
+    fn define(&mut self, name: String, text: Digest, types: BTreeSet<String>) {
+        let making = Making {
+            name: name.clone(),
+            cell: self.id.clone(),
+            binder: self.id.clone(),
+            is_shared: true,
+            fingerprint: text,
+            statements: text,
+            types,
+            ..Making::default()
+        };
+        self.own.insert(name, making);
+    }
+
+    /// Plays `:test`, and returns its fingerprint.
+    fn tests(&mut self, reach: &dyn Fn(Mentioned) -> Arc<Reach>) -> Digest {
+        let all = self.values.keys().chain(self.own.keys()).filter_map(|name| self.get(name));
+        let tests: Vec<&Making> = all.filter(|it| it.is_of_test()).collect();
+        let words: BTreeSet<String> = tests.iter().flat_map(|it| it.types.clone()).collect();
+        let uses: Uses = tests.iter().map(|it| (it.name.clone(), None)).collect();
+        self.result(0, &uses, reach(Mentioned { calls: words.clone(), words, formats: true }))
+            .fingerprint
+    }
+
     /// What speaks for a change of a variable by a statement that names it.
-    fn evidence(&self, value: &Making, statement: &Statement, known: &Known) -> Option<Evidence> {
+    fn evidence(
+        &self,
+        value: &Making,
+        statement: &Statement,
+        known: &Known,
+        touches: &dyn Fn(&String) -> bool,
+    ) -> Option<Evidence> {
         let name = &value.name;
         let is_earlier = self.own.get(name).is_none_or(|own| own.is_change);
         let is_written = value.is_mutable && !(is_earlier && known.unchanged.contains(name))
@@ -249,7 +296,7 @@ impl Play<'_> {
         match statement.form {
             Form::Report => None,
             _ if is_written => Some(Evidence::Write),
-            _ => (is_open && statement.flow.touches.contains(name)).then_some(Evidence::Use),
+            _ => (is_open && touches(name)).then_some(Evidence::Use),
         }
     }
 
@@ -266,7 +313,10 @@ impl Play<'_> {
             flow.reads.intersection(&statement.uses).filter_map(|it| self.get(it)).collect();
         let mut types: BTreeSet<String> =
             named.iter().flat_map(|it| it.types.iter().cloned()).collect();
-        let mentioned = Mentioned { words: &flow.reads | &types, calls: flow.calls.clone() };
+        let formats =
+            named.iter().any(|it| it.is_opaque) || known.classes.values().any(|it| it.is_opaque);
+        let mentioned =
+            Mentioned { words: &flow.reads | &types, calls: flow.calls.clone(), formats };
         // After `let f = price;` it is each user of `f` that depends on the function.
         let is_function =
             statement.binds.len() == 1 && known.classes.values().any(|it| it.is_function);
@@ -277,9 +327,18 @@ impl Play<'_> {
             reach(mentioned)
         };
         types.extend(reach.types.iter().cloned());
-        let used = named.iter().map(|it| (*it, self.evidence(it, statement, known)));
+
+        // Only of a standard method is it known that it just reads.
+        let calls_own_method = || {
+            reach
+                .units
+                .values()
+                .any(|it| flow.calls.contains(&it.name) || !it.gives.is_disjoint(&flow.calls))
+        };
+        let touches = |name: &String| flow.touches.contains(name) || calls_own_method();
+        let used = named.iter().map(|it| (*it, self.evidence(it, statement, known, &touches)));
         let statics = reach.statics.iter().filter_map(|(unit, is_direct)| {
-            let may_change = !is_direct || flow.touches.contains(unit);
+            let may_change = !is_direct || touches(unit);
             Some((self.get(&format!("{STATICS} {unit}"))?, may_change.then_some(Evidence::Use)))
         });
         let mut uses = Uses::new();
@@ -311,9 +370,17 @@ impl Play<'_> {
     ) -> Vec<Making> {
         // The two ends of a channel belong together.
         let first_shared = known.classes.iter().find(|(_, it)| it.is_shared).map(|(name, _)| name);
+        let may_hide_state = || {
+            let called = result.units().filter(|_| !statement.flow.is_closure);
+            called
+                .flat_map(|it| it.mentions())
+                .chain(&statement.uses)
+                .any(|it| kinds::is_shared(it))
+        };
         let making = |Binding { name, mutable }: &Binding| {
-            let Class { is_shared, keeps_borrows, keeps_handles, is_foreign, .. } =
+            let Class { is_shared, is_opaque, keeps_borrows, keeps_handles, is_foreign, .. } =
                 known.classes.get(name).copied().unwrap_or_default();
+            let is_shared = is_shared || is_opaque && may_hide_state();
             let is_kept = |(name, evidence): &(&String, &Option<Evidence>)| {
                 keeps_borrows && evidence.is_some()
                     || (keeps_borrows || keeps_handles)
@@ -328,6 +395,9 @@ impl Play<'_> {
                 types: if is_foreign { BTreeSet::new() } else { result.types.clone() },
                 is_mutable: *mutable,
                 is_shared,
+                is_opaque,
+                // A kernel that does not know of this yet cannot vouch for what is made from the value.
+                fingerprint: digest((result.fingerprint, name, is_shared)),
                 is_unset: statement.form == Form::Declaration,
                 aliases: aliases.filter(|it| *it != name).cloned().collect(),
                 ..result.named(name)
@@ -342,14 +412,21 @@ impl Play<'_> {
             let handle =
                 bound.iter().any(|it| it.aliases.contains(name)).then_some(Evidence::Handle);
             let (old, own) = (self.get(name)?, self.own.get(name));
+            // A list of senders may get one whose receiver is elsewhere.
+            let takes_handles =
+                *evidence == Some(Evidence::Write) && (old.is_shared || old.is_opaque);
+            let is_handle = |other: &&String| {
+                takes_handles && *other != name && self.get(other).is_some_and(|it| it.is_shared)
+            };
             Some(Making {
                 binder: old.binder.clone(),
                 is_change: own.is_none_or(|own| own.is_change),
                 evidence: handle.max(*evidence)?.max(own.map_or(Evidence::Use, |own| own.evidence)),
-                types: old.types.clone(),
+                types: if old.is_opaque { &old.types | &result.types } else { old.types.clone() },
                 is_mutable: old.is_mutable,
                 is_shared: old.is_shared,
-                aliases: old.aliases.clone(),
+                is_opaque: old.is_opaque,
+                aliases: uses.keys().filter(is_handle).chain(&old.aliases).cloned().collect(),
                 ..result.named(name)
             })
         };
@@ -374,9 +451,7 @@ impl Play<'_> {
             }
         }
         result.statements = digest(statements);
-        for (digest, names) in &reach.units {
-            self.played.units.entry(*digest).or_insert_with(|| names.clone());
-        }
+        self.played.units.append(&mut reach.units.clone());
         result.reaches.insert(reach.texts, reach);
         result
     }

@@ -39,6 +39,28 @@ impl Notebook {
         session.definitions.units().filter(|unit| !keys.contains(&unit.key)).collect()
     }
 
+    /// Whether the cell at `at` may wait for the lock of a guard. It can reach that only if they have an origin in common.
+    fn may_wait_for(&self, guard: &String, at: usize, session: &SessionState) -> bool {
+        let (id, text, all) = (&self.places[at].id, &self.places[at].text, BTreeSet::new());
+        let played = self.play(id, text, &self.values, &Visible::new(&session.definitions, &all));
+        let mut needed = origins(played.inputs.values().map(|it| &**it).collect());
+        needed.extend(played.units.values().map(|unit| &unit.name));
+        let held = origins(self.values.get(guard).map(|it| &**it).into_iter().collect());
+
+        // Without an outline, the guard's cell may stand above. So a cell that is seen only to probe the lock finds it held.
+        let only_probes = |(_, it): &(Digest, Statement)| {
+            it.is_pure
+                && ["loop", "while"].iter().all(|word| !it.uses.contains(*word))
+                && it
+                    .flow
+                    .calls
+                    .iter()
+                    .all(|call| call.starts_with("try_") || call.starts_with("is_"))
+        };
+        let is_probe = played.units.is_empty() && text.statements.iter().all(only_probes);
+        !held.is_disjoint(&needed) && (self.has_outline() || !is_probe)
+    }
+
     /// What happens to the definitions of the cell's earlier texts, and to the `misplaced` ones.
     fn replacing(&self, at: usize, misplaced: &[&Unit], session: &SessionState) -> Replacing {
         let (id, text) = (&self.places[at].id, &self.places[at].text);
@@ -93,7 +115,7 @@ fn origins(mut open: Vec<&Making>) -> BTreeSet<&String> {
     let (mut names, mut seen) = (BTreeSet::new(), BTreeSet::new());
     while let Some(making) = open.pop() {
         if seen.insert(std::ptr::from_ref(making)) {
-            names.extend(making.units().map(|(_, (_, name))| name).chain([&making.name]));
+            names.extend(making.units().map(|unit| &unit.name).chain([&making.name]));
             open.extend(making.inputs.values().map(|it| &**it));
         }
     }
@@ -108,7 +130,7 @@ impl Rerun {
         parts: &Split,
         session: &SessionState,
     ) -> Self {
-        let (id, text) = (&notebook.places[at].id, &notebook.places[at].text);
+        let id = &notebook.places[at].id;
         let binder = |name: &String| notebook.index(&notebook.values.get(name)?.binder);
         let free = free_names(&Step::all(
             parts,
@@ -129,24 +151,15 @@ impl Rerun {
             free.difference(&hidden).filter_map(|it| session.variables.get(it)).collect();
         let groups = session.groups_for(&[], &used);
         hidden.retain(|name| groups.iter().flat_map(|it| &it.ids).all(|it| it.name != *name));
-        let may_be_needed = |guard: &String| {
-            let all = BTreeSet::new();
-            let played = notebook.play(
-                id,
-                text,
-                &notebook.values,
-                &Visible::new(&session.definitions, &all),
-            );
-            let mut needed = origins(played.inputs.values().map(|it| &**it).collect());
-            needed.extend(played.units.values().map(|(_, name)| name));
-            !origins(notebook.values.get(guard).map(|it| &**it).into_iter().collect())
-                .is_disjoint(&needed)
-        };
-        let is_too_new = |guard: &String| {
-            binder(guard) == Some(at)
-                || notebook.has_outline()
-                    && binder(guard).is_none_or(|it| it > at)
-                    && may_be_needed(guard)
+        // The tests of cells below would not exist yet.
+        let tests = notebook.values.values().filter(|it| it.is_of_test() && notebook.has_outline());
+        hidden.extend(
+            tests.map(|it| &it.name).filter(|it| binder(it) > Some(at) && !has_source(it)).cloned(),
+        );
+        let is_too_new = |guard: &String| match binder(guard) {
+            Some(binder) if binder <= at => binder == at,
+            None if !notebook.has_outline() => false,
+            _ => notebook.may_wait_for(guard, at, session),
         };
         let rebound =
             || parts.bindings.iter().map(|it| &it.name).filter(|it| binder(it) == Some(at));
@@ -226,7 +239,7 @@ impl Rerun {
                 given.insert(unit.digest);
             }
         }
-        given.extend(session.definitions.reach(missed, &BTreeSet::new()).units.keys());
+        given.extend(session.definitions.reach(&missed, &BTreeSet::new()).units.keys());
         withheld.retain(|unit| !given.contains(unit));
         leftovers.retain(|unit| !given.contains(unit));
         if hidden.len() + withheld.len() + leftovers.len() < before {

@@ -8,7 +8,7 @@ use super::Notebook;
 use super::expected::Expected;
 use super::making::{Evidence, Making, Played};
 use super::warning::{Warning, some_names};
-use crate::definitions::units::Digest;
+use crate::definitions::units::{Digest, Unit};
 use crate::session::SessionState;
 use pillars_jupyter::CellId;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -68,7 +68,7 @@ impl<'a> Causes<'a> {
                 let mut names = last.flaws.clone();
                 names.extend(self.is_edited(last).then(|| last.name.clone()));
                 names.extend(
-                    last.units().filter(|(it, _)| self.is_retired(it)).map(|(_, it)| it.1.clone()),
+                    last.units().filter(|it| self.is_retired(&it.digest)).map(|it| it.name.clone()),
                 );
                 // Two shared values that one statement uses would keep each other stale for ever.
                 let is_coincidence = |input: &&Arc<Making>| {
@@ -138,6 +138,7 @@ const COMES: [&str; 2] = ["comes from ", "come from "];
 const CHANGED: [&str; 2] = ["may have been changed by "; 2];
 const LACKS: [&str; 2] = ["lacks the changes by ", "lack the changes by "];
 const EDITED: [&str; 2] = ["is from before an edit of ", "are from before an edit of "];
+const DOUBTFUL: [&str; 2] = ["may lack a change since "; 2];
 const MISSING: [&str; 2] = ["must first come from "; 2];
 const KEPT: [&str; 2] = ["is kept in an old version for ", "are kept in old versions for "];
 
@@ -199,11 +200,15 @@ impl Notebook {
         let run = self.runs.get(&self.places[source].id);
         let is_refused = run
             .is_some_and(|it| it.is_refused() && it.text.tokens == self.places[source].text.tokens);
-        found.add(
-            name,
-            EDITED,
-            self.cells(&[source]).and(if is_refused { ", which does not compile" } else { "" }),
-        );
+        let is_of_file = run
+            .map(|it| (&it.text, &self.places[source].text))
+            .is_some_and(|(old, new)| old.typed == new.typed && old.tokens != new.tokens);
+        let cell = self.cells(&[source]);
+        let edited = match is_of_file {
+            true => Warning::from("a file that ").and(cell).and(" loads"),
+            false => cell.and(if is_refused { ", which does not compile" } else { "" }),
+        };
+        found.add(name, EDITED, edited);
     }
 
     /// Without an outline: whether to report that the cell `giver` has put back a name of the younger cell `source`. That
@@ -290,6 +295,7 @@ impl SessionState {
             let is_right = got.fingerprint == wanted.fingerprint;
             match notebook.index(&got.cell) {
                 _ if is_right => {}
+                _ if got.is_doubtful => found.add(name, DOUBTFUL, "the crash".into()),
                 _ if got.cell.is_empty() => found.add(name, COMES, "outside this notebook".into()),
                 Some(giver) if giver == at => found.add(name, verb_of(got), OWN_RUN.into()),
                 Some(giver) if giver != source => {
@@ -306,8 +312,12 @@ impl SessionState {
         let present: BTreeMap<&String, Digest> =
             self.definitions.units().map(|it| (&it.key, it.digest)).collect();
         let digests: BTreeSet<Digest> = self.definitions.units().map(|unit| unit.digest).collect();
-        for (unit, (key, name)) in
-            expected.played.units.iter().filter(|(it, _)| !digests.contains(it))
+        for Unit { digest: unit, key, name, .. } in expected
+            .played
+            .units
+            .values()
+            .map(Arc::as_ref)
+            .filter(|it| !digests.contains(&it.digest))
         {
             let Some(source) = notebook.source_of_unit(at, *unit) else { continue };
             let Some(other) = present.get(key) else {
@@ -325,8 +335,8 @@ impl SessionState {
             }
         }
         let keys: BTreeSet<&String> = expected.definitions.units().map(|unit| &unit.key).collect();
-        let unexpected = played.units.values().filter(|(key, _)| !keys.contains(key));
-        found.undefined.extend(unexpected.map(|(_, name)| name.clone()));
+        let unexpected = played.units.values().filter(|unit| !keys.contains(&unit.key));
+        found.undefined.extend(unexpected.map(|unit| unit.name.clone()));
         found
     }
 
@@ -364,7 +374,7 @@ impl SessionState {
             }
         }
         let mut units = vec![];
-        for (unit, (key, name)) in &played.units {
+        for Unit { digest: unit, key, name, .. } in played.units.values().map(Arc::as_ref) {
             let Some(giver) = notebook.compiled.get(unit).and_then(|id| notebook.index(id)) else {
                 continue;
             };
@@ -375,7 +385,7 @@ impl SessionState {
             };
             if !causes.is_retired(unit) {
                 units.extend(source.filter(is_other).map(|source| (name, giver, source)));
-            } else if giver != at && notebook.runs[&notebook.places[giver].id].is_refused() {
+            } else if giver != at && !notebook.has_compiled(&notebook.places[giver]) {
                 notebook.edited(&mut found, name, giver);
                 found.cells.push(giver);
             } else {
