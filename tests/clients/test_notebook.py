@@ -164,7 +164,7 @@ class Notebook(Lab):
     def save(self):
         with self.page.expect_response(lambda it: it.request.method == "PUT" and "/api/contents/" in it.url):
             self.page.keyboard.press("Control+s")
-        expect(self.page.locator(".jp-mod-dirty")).to_have_count(0)
+        expect(self.page.locator(".lm-TabBar-tab.jp-mod-dirty")).to_have_count(0)
 
     def api(self, method, path, **options):
         headers = {"Authorization": f"token {self.token}"}
@@ -188,7 +188,7 @@ class Notebook(Lab):
 
         self.reopen("second-day.ipynb")
         self.check(4, 1, 2)
-        expect(self.page.locator(".jp-mod-dirty")).to_have_count(0)
+        expect(self.page.locator(".lm-TabBar-tab.jp-mod-dirty")).to_have_count(0)
         self.result(2, "false")
         self.check(4)
 
@@ -229,11 +229,10 @@ class Notebook(Lab):
     def test_a_second_notebook_of_a_kernel_says_that_it_has_no_marks(self):
         self.begin("first.ipynb", OVERLAP)
         self.write("other.ipynb", ["w"])
-        session = {"path": "other.ipynb", "type": "notebook", "kernel": self.session("first.ipynb")["kernel"]}
-        self.api("POST", "sessions", data=session)
+        kernel = self.session("first.ipynb")["kernel"]
+        self.api("POST", "sessions", data={"path": "other.ipynb", "name": "", "type": "notebook", "kernel": kernel})
         self.open("other.ipynb")
         expect(self.page.get_by_text("are not marked here")).to_be_in_viewport()
-        self.page.screenshot(path="/tmp/w/refused.png")
 
     def test_a_page_without_the_extension_gets_warnings_from_a_kernel_that_had_it(self):
         self.begin("fallback.ipynb", OVERLAP)
