@@ -28,7 +28,7 @@ PORT = 8967
 TOKEN = secrets.token_hex()
 
 # What `pillars lab` installs, so that both sides get the same JupyterLab.
-JUPYTER = '--requirement "$CHECKOUT/src/cli/lab-requirements.txt"'
+JUPYTER = '--requirement "$CHECKOUT/src/cli/setup/lab-requirements.txt"'
 WHEELS = '"$CHECKOUT"/target/wheels/*.whl'
 TOOL = f'ls {WHEELS} > wheels.txt && uv tool install --python "$PYTHON" --with-requirements wheels.txt pillars-kernel'
 VENV = '"$PYTHON" -m venv env && env/bin/pip install'

@@ -6,6 +6,7 @@ import gzip
 import hashlib
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -25,7 +26,7 @@ PLACEHOLDER = "(run this cell to play the adversary)"
 @dataclass(frozen=True)
 class Module:
     file: Path
-    versions: dict[str, list[Any]]  # by the id of a board's cell; see src/cli/export/boards.rs
+    versions: dict[str, list[Any]]  # by the id of a board's cell; see src/cli/commands/export/boards.rs
 
 
 class NoModule(Exception):
@@ -54,7 +55,7 @@ def module_of(notebook: Path) -> Module | None:
 
 @functools.cache
 def hash_of_library() -> str:
-    folders = [ROOT / folder for folder in ("src/library", "src/shared/ipc", "src/cli/export")]
+    folders = [ROOT / folder for folder in ("src/library", "src/shared/ipc", "src/cli/commands/export")]
     files = [file for it in folders for file in sorted(it.rglob("*")) if file.suffix in (".rs", ".js", ".css")]
     return hashlib.sha256(b"".join(file.read_bytes() for file in [*files, ROOT / "Cargo.lock"])).hexdigest()
 
@@ -66,11 +67,24 @@ def cache() -> Path:
     return Path(os.environ.get("PILLARS_HOME") or usual, "web")
 
 
+@functools.cache
+def pinned_rust() -> dict[str, str]:
+    """The variable that makes rustup choose the kernel's Rust, if that is installed with the target for WebAssembly."""
+    try:
+        version = re.findall(r'channel = "(.*)"', (ROOT / "rust-toolchain.toml").read_text("utf-8"))[0]
+        command = ["rustup", "target", "list", "--installed", f"--toolchain={version}"]
+        env = os.environ | {"RUSTUP_AUTO_INSTALL": "0"}
+        installed = subprocess.run(command, env=env, capture_output=True, text=True, check=False).stdout
+    except FileNotFoundError:
+        return {}
+    return {"RUSTUP_TOOLCHAIN": version} if TARGET in installed.split() else {}
+
+
 def rust(*command: str | Path, given: str | None = None) -> subprocess.CompletedProcess[str]:
     """Runs cargo or rustc, from the folder PILLARS_WEB_RUST if that is set."""
     cache().mkdir(parents=True, exist_ok=True)
     path = os.pathsep.join(filter(None, [os.environ.get("PILLARS_WEB_RUST"), os.environ.get("PATH")]))
-    env = os.environ | {"PATH": path}
+    env = os.environ | {"PATH": path} | pinned_rust()
     return subprocess.run(command, cwd=cache(), env=env, input=given, capture_output=True, text=True, check=False)
 
 
@@ -84,15 +98,20 @@ def has_toolchain() -> bool:
 
 
 @functools.cache
-def library() -> Path:
-    """Compiles the library, and returns its folder."""
+def library() -> list[str]:
+    """Compiles the library, and returns the options with which rustc finds it."""
     print("Compiling the library to WebAssembly, which takes a few minutes the first time", flush=True)
     options = ["--locked", "--package=pillars-course", "--profile=web", f"--target={TARGET}", f"--target-dir={cache()}"]
+    options.append("--message-format=json-render-diagnostics")
     built = rust("cargo", "build", f"--manifest-path={ROOT / 'Cargo.toml'}", *options)
     if built.returncode != 0:
         print(built.stderr, file=sys.stderr)
         raise BookError("cargo could not compile the library to WebAssembly: mend the error above")
-    return cache() / TARGET / "web"
+
+    messages = [json.loads(line) for line in built.stdout.splitlines() if line.startswith("{")]
+    files = [Path(file) for message in messages for file in message.get("filenames", [])]
+    own = next(file for file in files if re.fullmatch(r"libpillars(-\w+)?\.rlib", file.name))
+    return [f"--extern=pillars={own}", *sorted({f"-Ldependency={file.parent}" for file in files})]
 
 
 def program_of(notebook: Path, boards: list[str]) -> Any:
@@ -109,7 +128,7 @@ def program_of(notebook: Path, boards: list[str]) -> Any:
 def compile_boards(notebook: Path, boards: list[str], file: Path) -> None:
     if not has_toolchain():
         raise NoModule("this book was built without Rust for WebAssembly")
-    program, folder = program_of(notebook, boards), library()
+    program, dependencies = program_of(notebook, boards), library()
     with tempfile.TemporaryDirectory(dir=cache()) as work:
         module = Path(work, "boards.wasm")
         options = [
@@ -122,8 +141,7 @@ def compile_boards(notebook: Path, boards: list[str], file: Path) -> None:
         ]
         options += ["-Copt-level=s", "-Coverflow-checks", "-Cpanic=abort", "-Cstrip=symbols"]
         # Rust's stack in WebAssembly has 1 MB, and that of a cell 8.
-        options += ["-Clink-arg=-zstack-size=8388608", f"--extern=pillars={folder / 'libpillars.rlib'}"]
-        options += [f"-Ldependency={it / 'deps'}" for it in (folder, cache() / "web")]
+        options += ["-Clink-arg=-zstack-size=8388608", *dependencies]
         compiled = rust("rustc", *options, "-", given=program["source"])
         if compiled.returncode != 0:
             first = compiled.stderr.partition("\n")[0]

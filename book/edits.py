@@ -16,7 +16,7 @@ TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(ROOT / "book/templ
 
 
 def hash_of_code(cells: list[Any]) -> str:
-    """As in src/cli/broken.rs."""
+    """As in src/cli/notebook/broken.rs."""
     return hashlib.sha256("\0".join(cell.source for cell in cells if cell.cell_type == "code").encode()).hexdigest()
 
 

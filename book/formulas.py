@@ -49,6 +49,7 @@ def typeset(app: Any, env: Any) -> None:
             log.warning(f"MathJax cannot typeset {it[0]}", location=pages[it])
     static = app.outdir / "_static"
     shutil.copytree(NODE_MODULES / "mathjax/es5/output/chtml/fonts/woff-v2", static / "fonts")
+    shutil.copy(NODE_MODULES / "mathjax/LICENSE", static / "fonts/LICENSE-MathJax.txt")
     (static / "formulas.css").write_text(made["style"], "utf-8")
 
 
@@ -72,4 +73,5 @@ def mark_diagrams(app: Any, document: Any, name: str) -> None:
 def load_mermaid(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:
     if '<pre class="mermaid">' in context.get("body", ""):
         shutil.copy(MERMAID / "dist/mermaid.tiny.js", app.outdir / "_static")
+        shutil.copy(MERMAID / "LICENSE", app.outdir / "_static/LICENSE-Mermaid.txt")
         app.add_js_file("mermaid.tiny.js")

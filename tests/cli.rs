@@ -430,15 +430,15 @@ fn no_network_while_crates_are_missing() {
 
 /// A Rust that rustup did not install ignores `rust-toolchain.toml`.
 #[test]
-fn an_untested_rust_is_named_before_the_library_is_compiled() {
+fn an_old_rust_is_named_before_the_library_is_compiled() {
     let dir = Folder::new("other-rust");
     let rustc = dir.0.join("rustc");
-    let script = "#!/bin/sh\nif [ $1 = -vV ]; then echo 'rustc 1.195.0 (x)'; else pwd; pwd; fi";
+    let script = "#!/bin/sh\nif [ $1 = -vV ]; then echo 'rustc 1.94.0 (x)'; else pwd; pwd; fi";
     fs::write(&rustc, script).unwrap();
     fs::set_permissions(&rustc, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
     let mut command = pillars(&dir, &["install", "--prefix", "env"]);
     command.env("RUSTC", rustc).env("PILLARS_HOME", dir.0.join("pillars"));
-    fails(&mut command, &["is Rust 1.195.0", "with rustup", "PILLARS_ANY_RUST=1"]);
+    fails(&mut command, &["is Rust 1.94.0", "with rustup", "PILLARS_ANY_RUST=1"]);
 }
 
 /// A limit on the length of files stands for a full disk: the write fails half-way.

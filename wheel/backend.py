@@ -32,7 +32,7 @@ def gather(sources=SOURCES):
         shutil.copytree(ROOT / "target/shipped-boards", source / "book/modules")
     shutil.copytree(ROOT / "wheel/templates", TEMPLATES)
     extension = DATA / "data/share/jupyter/labextensions/pillars-notebook"
-    shutil.copytree(ROOT / "src/cli/labextension", extension)
+    shutil.copytree(ROOT / "src/cli/setup/labextension", extension)
     # JupyterLab reads the version of a schema here.
     shutil.copy(extension / "package.json", extension / "schemas/pillars-notebook/package.json.orig")
     kernel = DATA / "data/share/jupyter/kernels/pillars"

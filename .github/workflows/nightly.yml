@@ -27,7 +27,7 @@ jobs:
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Install the programs that the tests start
         run: sudo apt-get update && sudo apt-get install --yes valgrind spin slurmctld slurmd slurm-client munge nginx haproxy memcached poppler-utils fonts-liberation
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/full api book lectures mistakes exercises grading hub slurm proxies stores valgrind spin polars macos other evcxr releases
   # These parts take their Rust from the packages of Debian 12.
   debian:

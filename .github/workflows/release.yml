@@ -40,7 +40,7 @@ jobs:
           apt-get update && apt-get install --yes python3-venv chromium debootstrap
           rustup component add rust-docs
           git config --system --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: wheel/release
       - uses: actions/upload-artifact@v6
         with:

@@ -10,13 +10,15 @@ macro_rules! told {
 }
 
 #[allow(dead_code, reason = "the program's own file")]
-#[path = "../../src/cli/document.rs"]
+#[path = "../../src/cli/notebook/document.rs"]
 mod document;
 #[allow(dead_code, reason = "the program's own file")]
 #[path = "../../src/cli/files.rs"]
 mod files;
-mod kernel_spec {
-    pub const DEFAULT_NAME: &str = "pillars";
+mod setup {
+    pub mod kernel_spec {
+        pub const DEFAULT_NAME: &str = "pillars";
+    }
 }
 
 use document::Document;

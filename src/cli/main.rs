@@ -1,4 +1,4 @@
-//! The program `pillars`. Each subcommand has a file beside this one.
+//! The program `pillars`. Each subcommand has a file in `commands`.
 
 /// Prints a line on standard error. It does not panic if standard error is closed.
 macro_rules! told {
@@ -8,50 +8,20 @@ macro_rules! told {
     }};
 }
 
-mod accept;
-mod background;
-mod book;
-mod broken;
-mod chapters;
-mod check;
-mod compare;
-mod course;
-mod doctor;
-mod document;
-mod editor;
-mod edits;
-mod executed;
-mod execution;
-mod export;
-mod extension;
+mod commands;
 mod files;
-mod format;
-mod hiding;
-mod homework;
-mod install;
-mod judge;
-mod jupyterlab;
-mod jupytext;
-mod kernel;
-mod kernel_spec;
-mod lab;
-mod lint;
-mod outputs;
-mod progress;
-mod python;
-mod run;
-mod run_files;
-mod rustfmt;
-mod session;
-mod share;
+mod notebook;
+mod setup;
 mod shell;
-mod spoilers;
-mod text;
-mod uninstall;
 
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
+
+use commands::{
+    accept, background, book, chapters, check, course, doctor, export, format, homework, install,
+    judge, kernel, lab, lint, run, text, uninstall,
+};
 
 /// Learn distributed systems by running them: a Rust kernel for Jupyter and its chapters.
 ///

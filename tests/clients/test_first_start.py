@@ -17,9 +17,12 @@ import unittest
 import urllib.request
 from collections.abc import Callable
 
+import nbformat
+import psutil
 from jupyter_client.kernelspec import get_kernel_spec
 from listening import listens
 from test_polars_build import Kernel
+from test_second_run import outdated
 
 PROGRAM = get_kernel_spec("pillars").argv[0]
 PATIENCE = 600
@@ -90,7 +93,7 @@ class FirstStart(unittest.TestCase):
         self.assertNotIn("library for cells: ready", self.log())
         kill()
 
-        kill = self.lab()
+        self.lab()
         kernel = Kernel(self, self.environment)
         kernel.start("1 + 41")
         self.assertIn("crates of the library for cells", kernel.bar())
@@ -100,16 +103,31 @@ class FirstStart(unittest.TestCase):
         kernel.bar()
         (self.folder / "hold").unlink()
         self.assertEqual(kernel.end(), "42")
-        self.until((self.folder / "polars").exists)
-        self.assertIn("library for cells: ready", self.log())
+        self.until(lambda: "library for cells: ready" in self.log())
 
-        # The build of polars gives way to all other sessions, and ends with JupyterLab's processes.
+        def open_notebook(code):
+            outdated(kernel.client, [nbformat.v4.new_code_cell(code)])
+
+        open_notebook('// No DataFrame of polars.\nlet mean = "polars";')
+        kernel.start("2 + 41")
+        self.assertEqual(kernel.end(), "43")
+        self.assertNotIn("polars", self.log())
+        started = psutil.Process(kernel.manager.provisioner.pid).children()
+        self.assertEqual([it for it in started if it.name() == "pillars"], [])
+        open_notebook('df!("a" => [1])')
+        self.until((self.folder / "polars").exists)
+
+        # The build of polars gives way to all other sessions, outlasts an interrupt, and ends with the kernel.
+        kernel.start("loop {}")
+        time.sleep(0.1)
+        kernel.manager.interrupt_kernel()
+        self.assertIn("Interrupted", kernel.end())
         polars = int((self.folder / "polars").read_text())
         self.assertEqual(os.getpriority(os.PRIO_PROCESS, polars), 19)
         group = pathlib.Path(f"/proc/{polars}/autogroup")
         if group.exists():
             self.assertIn("nice 19", group.read_text())
-        kill()
+        kernel.manager.restart_kernel()
         self.until(lambda: not pathlib.Path(f"/proc/{polars}/exe").exists())
 
 

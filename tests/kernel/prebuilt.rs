@@ -58,6 +58,68 @@ fn a_cell_compiles_links_and_runs() {
     assert!(String::from_utf8_lossy(&ran.stdout).ends_with("3\n"));
 }
 
+#[test]
+fn the_self_test_passes_this_compiler_and_refuses_one_that_shuffles_fields() {
+    let (mut toolchain, dir) = (library().toolchain().clone(), tempfile::tempdir().unwrap());
+    pillars_engine::self_test::run(&toolchain).unwrap();
+
+    let flags = "-Zrandomize-layout -Zlayout-seed=1";
+    let script = format!("#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec {:?} {flags} \"$@\"", toolchain.rustc);
+    toolchain.rustc = dir.path().join("rustc");
+    fs::write(&toolchain.rustc, script).unwrap();
+    pillars_unix::make_executable(&toolchain.rustc).unwrap();
+    let refusal = pillars_engine::self_test::run(&toolchain).unwrap_err().evalue;
+    assert!(refusal.contains("equal layouts") && refusal.contains("PILLARS_ANY_RUST"), "{refusal}");
+}
+
+/// Like a cell on macOS, a program has no stand-ins for the functions of the standard library.
+#[test]
+fn with_the_scope_of_macos_checkers_print_nothing_and_a_replay_prints_under_the_step() {
+    const PROGRAM: &str = r#"data! { struct Echo; }
+        impl Actor for Echo {
+            type Object = NoClients;
+            type Message = u8;
+            fn on_start(&mut self, cx: &mut Context<Self>) { cx.broadcast(7) }
+            fn on_message(&mut self, _: usize, it: u8, _: &mut Context<Self>) {
+                print!("got ");
+                println!("{it}");
+                eprintln!("{:?}", dbg!(it, 8));
+            }
+        }
+        fn main() {
+            let system = System::of(2, |_| Echo);
+            system.fuzz(1);
+            println!("{}", system.replay("node 0 crashes\nnode 1 receives from node 0: 7"));
+        }"#;
+    let (library, dir) = (library(), tempfile::tempdir().unwrap());
+    let printed = |is_macos: &str| {
+        let scope = include_str!("../../src/library/pillars/runtime/scope.rs");
+        let scope =
+            scope.replace("not(target_os = \"linux\")", is_macos).replace("crate::", "pillars::");
+        fs::write(dir.path().join("scope.rs"), scope).unwrap();
+        let header = "#![feature(prelude_import)] #[prelude_import] use ::scope::*;";
+        fs::write(dir.path().join("cell.rs"), format!("{header}{PROGRAM}")).unwrap();
+        for arguments in
+            [["scope.rs", "--crate-type=rlib"], ["cell.rs", "--extern=scope=libscope.rlib"]]
+        {
+            let mut rustc = Command::new(&library.toolchain().rustc);
+            rustc.arg("--edition=2024").args(arguments).args(library.rustc_flags());
+            let compiled = rustc.env("RUSTC_BOOTSTRAP", "1").current_dir(&dir).output().unwrap();
+            assert!(compiled.status.success(), "{}", String::from_utf8_lossy(&compiled.stderr));
+        }
+        let ran = Command::new(dir.path().join("cell")).output().unwrap();
+        String::from_utf8([ran.stdout, ran.stderr].concat()).unwrap()
+    };
+
+    assert!(printed("false").starts_with("got "));
+    let said = printed("true");
+    let under_the_step: Vec<_> = said.lines().skip(3).map(str::trim).collect();
+    assert_eq!(
+        under_the_step,
+        ["│ got 7", "│ [cell.rs:9:35] it = 7", "│ [cell.rs:9:35] 8 = 8", "│ (7, 8)"]
+    );
+}
+
 /// An auto trait holds only if it holds for every part of a type, and never for a trait object.
 #[test]
 fn the_types_that_count_as_plain_data_hide_no_state() {
@@ -82,7 +144,7 @@ fn the_types_that_count_as_plain_data_hide_no_state() {
     }
 }
 
-/// `src/library/pillars/warm.rs` has an instance for `String`, but none for `i8`.
+/// `src/library/pillars/runtime/warm.rs` has an instance for `String`, but none for `i8`.
 #[test]
 fn a_cell_uses_the_librarys_instances_of_generics() {
     let library = library();

@@ -9,6 +9,7 @@ mod cap;
 mod cluster;
 mod earlier_names;
 mod earlier_paths;
+mod host;
 mod processes;
 mod quoted;
 mod textbook;

@@ -134,7 +134,7 @@ fn the_library_draws_and_prints_in_one_place_and_is_reproducible() {
             file.strip_prefix("src/library/pillars/").is_some_and(|name| name.starts_with(place))
         };
         // warm.rs names what readers name.
-        let is_prelude = is_in("prelude") || is_in("lib.rs") || is_in("warm.rs");
+        let is_prelude = is_in("prelude") || is_in("lib.rs") || is_in("runtime/warm.rs");
         // Everybody waits for this library, and few cells use polars, which has one of its own.
         assert!(!uses(&text, "polars"), "{file} names polars");
         if uses(&text, "plotters") {
@@ -151,7 +151,7 @@ fn the_library_draws_and_prints_in_one_place_and_is_reproducible() {
                 banned == "Instant::now" && file == "src/library/models/core/deadline.rs";
             // Real processes go by real time, and so does a cell that sleeps.
             let is_real = is_in("processes/")
-                || (is_in("real/") || is_in("waits/")) && banned == "Instant::now";
+                || (is_in("real/") || is_in("runtime/waits/")) && banned == "Instant::now";
             // Readers write programs of their own, as books have them.
             let is_readers = is_in("prelude") && banned.starts_with("Hash");
             assert!(

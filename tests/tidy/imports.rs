@@ -60,6 +60,8 @@ fn graph(folder: &str) -> Graph {
     for (file, text) in sources(folder) {
         if !file.ends_with("tests.rs") && !file.ends_with("aliases.rs") {
             let name = file[folder.len() + 1..].trim_end_matches(".rs").trim_end_matches("/mod");
+            // These folders are no modules.
+            let name = name.trim_start_matches("earlier/").trim_start_matches("runtime/");
             let module = if ["lib", "mod"].contains(&name) {
                 vec![]
             } else {

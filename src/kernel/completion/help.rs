@@ -63,6 +63,8 @@ pub fn of_items(library: &Library, ids: &[Id], others: &[Id], detail: Detail) ->
     if is_pair || ids.iter().all(|id| item(id).path == first.path) {
         ids.iter().for_each(|id| describe(&mut page, library, *id, detail));
     } else {
+        let mut ids = ids.to_vec();
+        ids.sort_by_key(|id| is_earlier(library, *id));
         page.list("Several items have this name", ids.iter().take(MOST).map(|id| row(item(id))));
         if ids.len() > MOST {
             page.text(&format!("There are {} more.", ids.len() - MOST));
@@ -71,6 +73,12 @@ pub fn of_items(library: &Library, ids: &[Id], others: &[Id], detail: Detail) ->
     let others = others.iter().filter(|id| !ids.contains(id));
     page.list("Other items with this name", others.map(|id| row(item(id))));
     Some(page.media())
+}
+
+/// Whether the documentation of the item, or of its type, marks it as a model that only old programs use.
+pub fn is_earlier(library: &Library, id: Id) -> bool {
+    let mut owners = std::iter::successors(Some(id), |id| library.item(*id).owner);
+    owners.any(|id| library.item(id).entry.docs.contains("\nAn earlier model, succeeded by "))
 }
 
 fn row(item: &Item) -> (&str, String) {
@@ -103,7 +111,9 @@ pub fn describe(page: &mut Page, library: &Library, id: Id, detail: Detail) {
         let owner = library.item(name.item).owner;
         owner.is_some_and(|owner| owner != id && library.item(owner).role == Role::Trait)
     };
-    let (given, own): (Vec<_>, Vec<_>) = library.inside(&[id]).into_iter().partition(is_from_trait);
+    let (given, mut own): (Vec<_>, Vec<_>) =
+        library.inside(&[id]).into_iter().partition(is_from_trait);
+    own.sort_by_key(|name| is_earlier(library, name.item));
     for (role, heading, _) in Role::ALL {
         let rows = own.iter().map(|name| (name, library.item(name.item)));
         let rows = rows.filter(|(_, inner)| inner.role == role).map(|(name, inner)| {

@@ -87,6 +87,13 @@ pub fn refusal(added: &str, said: &[String]) -> String {
             "{added} cannot be added: the disk is full; free some space and run the cell again"
         );
     }
+    if let Some((package, rust)) =
+        said.iter().find_map(|line| line.trim().split_once(" requires rustc "))
+    {
+        return format!(
+            "{added} cannot be added: {package} needs Rust {rust}, which is later than the kernel's; ask for an older version of the crate, or install Pillars from source with that Rust"
+        );
+    }
     let errors = said.iter().map(|line| line.trim());
     let errors: Vec<&str> = errors
         .filter(|line| {
@@ -106,6 +113,16 @@ pub fn refusal(added: &str, said: &[String]) -> String {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn a_crate_for_a_later_rust_has_a_remedy() {
+        let said = [
+            "error: rustc 1.95.0 is not supported by the following package:",
+            "  new@2.0.0 requires rustc 1.99",
+        ];
+        let told = refusal("`new`", &said.map(str::to_owned));
+        assert!(told.contains("new@2.0.0 needs Rust 1.99") && told.contains("an older version"));
+    }
 
     #[test]
     fn a_package_is_known_by_the_name_that_code_gives_it() {

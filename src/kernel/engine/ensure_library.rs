@@ -40,9 +40,11 @@ pub fn library(
 /// `NotReady`, with the command that fixes the problem.
 pub fn polars(library: &Library, io: &dyn CellIo) -> Result<Polars, CellError> {
     let built = match io.is_watched() {
-        true => with_bar("crates of polars, built once for all notebooks", io, |report| {
-            Polars::build(library, report)
-        }),
+        true => with_bar(
+            "crates of polars, built once for all notebooks (about 15 minutes on two cores)",
+            io,
+            |report| Polars::build(library, report),
+        ),
         false => Polars::build(library, &mut |_| {}),
     };
     built.map_err(not_ready)

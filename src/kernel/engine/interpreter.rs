@@ -13,6 +13,7 @@ mod notices;
 mod polars;
 mod replay;
 mod run;
+pub mod self_test;
 mod settings;
 mod shell;
 mod status;
@@ -72,6 +73,10 @@ pub struct Rust {
     tests: testing::Tests,
     /// Whether somebody may type, and so ask for completions.
     is_interactive: bool,
+    /// Whether this session tests the compiler for another.
+    is_self_test: bool,
+    /// Starts a process that compiles polars, and returns its id. It is called at most once.
+    begin_polars: Option<fn() -> Option<u32>>,
     /// Whether `:timing` is on.
     timing: bool,
     /// The number of the running cell.
@@ -123,6 +128,8 @@ impl Rust {
             notices: Notices::default(),
             tests: testing::Tests::default(),
             is_interactive: true,
+            is_self_test: false,
+            begin_polars: None,
             timing: false,
             cell_number: CellNumber::default(),
             runs: 0,
@@ -137,12 +144,20 @@ impl Rust {
         Self { is_interactive: false, ..Self::new() }
     }
 
+    /// An interpreter that calls `begin` when the outline of its notebook first has a cell that uses polars.
+    pub fn preparing_polars(begin: fn() -> Option<u32>) -> Self {
+        Self { begin_polars: Some(begin), ..Self::new() }
+    }
+
     fn start(&mut self, io: Option<&dyn CellIo>) -> Result<(), CellError> {
         if self.started.is_some() {
             return Ok(());
         }
         let not_ready = |reason: String| CellError::new("NotReady", reason);
         let library = ensure_library::library(self.toolchain.clone(), io)?;
+        if !self.is_self_test {
+            self_test::ensure(&library)?;
+        }
         let child = Child::start(
             &library.runner(),
             memory::limit(),
@@ -420,6 +435,7 @@ impl Interpreter for Rust {
         let mut notebook = self.session.notebook.clone();
         notebook.set_outline(cells, &|code| self.text_of(code));
         self.session.notebook = notebook;
+        self.foresee_polars(cells);
     }
 
     fn forget_outline(&mut self) {

@@ -41,6 +41,7 @@ mod types;
 pub mod variable;
 
 pub use compiler::mir_types;
+pub use interpreter::self_test;
 pub use interpreter::{LeftOut, Rust, left_out, with_loaded};
 pub use pillars_completion as assistant;
 use pillars_parse as parse;

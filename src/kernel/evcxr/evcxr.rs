@@ -200,13 +200,15 @@ fn child() -> Result<Command, String> {
     Ok(command)
 }
 
-/// The newest `target/<triple>/debug/deps/ctx-*.mir`. Only the triple's folder contains such files.
-fn newest_listing(target: &Path) -> Option<PathBuf> {
-    let entries = |dir: &Path| std::fs::read_dir(dir).into_iter().flatten().flatten();
-    entries(target)
-        .flat_map(|triple| entries(&triple.path().join("debug/deps")).collect::<Vec<_>>())
-        .filter(|file| file.path().extension().is_some_and(|extension| extension == "mir"))
-        .filter(|file| file.file_name().to_string_lossy().starts_with("ctx"))
-        .max_by_key(|file| file.metadata().and_then(|data| data.modified()).ok())
-        .map(|file| file.path())
+/// The newest `ctx*.mir` below a folder. Where cargo puts it depends on cargo's version.
+fn newest_listing(folder: &Path) -> Option<PathBuf> {
+    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    let listings = entries.filter_map(|entry| {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        match entry.file_type().ok()?.is_dir() {
+            true => newest_listing(&entry.path()),
+            false => (name.starts_with("ctx") && name.ends_with(".mir")).then(|| entry.path()),
+        }
+    });
+    listings.max_by_key(|file| file.metadata().and_then(|data| data.modified()).ok())
 }

@@ -89,9 +89,13 @@ pub(crate) fn build_dir(root: &Path) -> Result<PathBuf, LibraryError> {
 }
 
 /// Whether the sources at `root`, a result of [`source_root`], were installed with this program. An
-/// update replaces such sources.
+/// update replaces such sources, and cargo may delete those that `cargo install` has downloaded.
 pub fn came_with_program(root: &Path) -> bool {
-    installed_sources().and_then(|dir| dir.canonicalize().ok()).is_some_and(|dir| dir == root)
+    let is_in_cargos_cache = root.join(".cargo-ok").exists();
+    is_in_cargos_cache
+        || installed_sources()
+            .and_then(|dir| dir.canonicalize().ok())
+            .is_some_and(|dir| dir == root)
 }
 
 /// The folder `share/pillars` that pip installs beside this program's `bin` folder. It need not exist.
@@ -136,6 +140,14 @@ fn set(name: &str) -> Option<PathBuf> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_checkout_in_cargos_cache_is_no_place_for_work() {
+        let checkout = tempfile::tempdir().unwrap();
+        assert!(!came_with_program(checkout.path()));
+        std::fs::write(checkout.path().join(".cargo-ok"), "").unwrap();
+        assert!(came_with_program(checkout.path()));
+    }
     use std::fs;
 
     #[test]

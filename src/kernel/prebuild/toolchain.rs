@@ -96,17 +96,38 @@ impl Toolchain {
         channel.unwrap_or_default().trim_matches('"')
     }
 
-    /// Checks that the kernel has been tested with this compiler, unless `PILLARS_ANY_RUST` is set. Only rustup follows
-    /// the checkout's choice, and the kernel relies on behaviour that a new compiler may change.
+    /// Refuses a compiler that is older than the pinned one, unless `PILLARS_ANY_RUST` is set. Only rustup follows the
+    /// checkout's choice.
     ///
     /// # Errors
     /// [`LibraryError::OtherRust`].
     pub fn check_version(&self) -> Result<(), LibraryError> {
-        let found = self.release().split(' ').nth(1).unwrap_or_default();
-        if is_tested(found) || std::env::var_os("PILLARS_ANY_RUST").is_some() {
+        if minor(self.number()) >= minor(Self::pinned()) || takes_any_rust() {
             return Ok(());
         }
-        Err(LibraryError::OtherRust { found: found.to_owned(), rustc: self.rustc.clone() })
+        Err(LibraryError::OtherRust { found: self.number().to_owned(), rustc: self.rustc.clone() })
+    }
+
+    /// Whether the kernel must test this compiler before it runs a cell, because it relies on behaviour that a new
+    /// version may change.
+    pub fn needs_self_test(&self) -> bool {
+        !is_tested(self.number()) && !takes_any_rust()
+    }
+
+    /// What a user is told about a compiler that needs the self-test.
+    pub fn notice(&self) -> Option<String> {
+        self.needs_self_test().then(|| {
+            format!(
+                "Rust {} is later than the versions with which Pillars was tested, so cells run only after a self-test of the kernel; if one misbehaves, use Rust {}",
+                self.number(),
+                Self::pinned()
+            )
+        })
+    }
+
+    /// The version, such as `1.95.0`.
+    pub fn number(&self) -> &str {
+        self.release().split(' ').nth(1).unwrap_or_default()
     }
 
     /// The line such as `rustc 1.95.0 (…)`.
@@ -115,8 +136,16 @@ impl Toolchain {
     }
 }
 
+fn takes_any_rust() -> bool {
+    std::env::var_os("PILLARS_ANY_RUST").is_some()
+}
+
+/// The first two numbers of a version.
+fn minor(version: &str) -> Vec<u32> {
+    version.split('.').take(2).map_while(|number| number.parse().ok()).collect()
+}
+
 fn is_tested(version: &str) -> bool {
-    let minor = |version| str::split(version, '.').take(2).collect::<Vec<_>>();
     ALSO_TESTED.into_iter().chain([Toolchain::pinned()]).any(|it| minor(it) == minor(version))
 }
 
@@ -172,15 +201,18 @@ mod tests {
     #[test]
     fn cargo_refuses_the_same_versions_before_it_compiles_anything() {
         let folder = tempfile::tempdir().unwrap();
-        let tested = ALSO_TESTED.map(|minor| format!("{minor}.1"));
-        let others = [Toolchain::pinned(), "1.950.0", "1.195.0"];
-        for version in tested.iter().map(String::as_str).chain(others) {
-            assert_eq!(
-                cargo_accepts(version, folder.path(), None),
-                is_tested(version),
-                "{version}"
-            );
+        for (version, is_accepted) in
+            [(Toolchain::pinned(), true), ("1.100.0", true), ("1.94.1", false), ("1.9.0", false)]
+        {
+            assert_eq!(cargo_accepts(version, folder.path(), None), is_accepted, "{version}");
+            assert_eq!(minor(version) >= minor(Toolchain::pinned()), is_accepted, "{version}");
         }
-        assert!(cargo_accepts("1.195.0", folder.path(), Some("1")));
+        assert!(cargo_accepts("1.94.1", folder.path(), Some("1")));
+    }
+
+    #[test]
+    fn a_later_version_is_untested() {
+        let versions = [Toolchain::pinned(), "1.96.1", "1.97.0-nightly", "1.950.0"];
+        assert_eq!(versions.map(is_tested), [true, true, false, false]);
     }
 }

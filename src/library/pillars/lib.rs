@@ -36,65 +36,90 @@
 
 #![cfg_attr(not(unix), allow(dead_code, reason = "the modules that need a kernel use the rest"))]
 
+// What readers call.
 mod aliases;
 #[cfg(unix)]
-pub mod allocator;
-#[cfg(unix)]
 mod ask;
-#[cfg(unix)]
-mod builds;
-#[cfg(unix)]
-mod calls;
-#[cfg(unix)]
-pub mod cell;
 pub mod chart;
 #[cfg(unix)]
 mod comm;
 mod content;
 pub mod display;
-#[cfg(unix)]
-mod effects;
 pub mod experiment;
-#[cfg(unix)]
-mod fault;
 mod fields;
-#[cfg(unix)]
-pub mod harness;
-#[cfg(unix)]
-mod hash_keys;
-#[cfg(all(target_os = "linux", feature = "notebook"))]
-mod hashing;
 pub mod interact;
 #[cfg(unix)]
 pub mod labs;
 mod layout;
 pub mod prelude;
-#[cfg(target_os = "linux")]
-mod prints;
 #[cfg(unix)]
 pub mod processes;
 #[cfg(unix)]
 mod progress;
 #[cfg(unix)]
 pub mod real;
-#[cfg(unix)]
-mod requests;
-#[cfg(unix)]
-pub mod runner;
 mod runs;
-#[cfg(unix)]
-pub mod scope;
 mod show;
-#[cfg(all(target_os = "linux", feature = "notebook"))]
-mod stdin;
-pub mod style;
-#[cfg(unix)]
-mod surroundings;
 pub mod table;
 mod text;
+
+// What runs cells. Compiled cells and the engine name these modules, so the folder is no part of their paths.
 #[cfg(unix)]
+#[path = "runtime/allocator.rs"]
+pub mod allocator;
+#[cfg(unix)]
+#[path = "runtime/builds.rs"]
+mod builds;
+#[cfg(unix)]
+#[path = "runtime/calls.rs"]
+mod calls;
+#[cfg(unix)]
+#[path = "runtime/cell/mod.rs"]
+pub mod cell;
+#[cfg(unix)]
+#[path = "runtime/effects.rs"]
+mod effects;
+#[cfg(unix)]
+#[path = "runtime/fault.rs"]
+mod fault;
+#[cfg(unix)]
+#[path = "runtime/harness.rs"]
+pub mod harness;
+#[cfg(unix)]
+#[path = "runtime/hash_keys.rs"]
+mod hash_keys;
+#[cfg(all(target_os = "linux", feature = "notebook"))]
+#[path = "runtime/hashing.rs"]
+mod hashing;
+#[cfg(unix)]
+#[doc(hidden)]
+#[path = "runtime/print_macros.rs"]
+pub mod print_macros;
+#[cfg(target_os = "linux")]
+#[path = "runtime/prints.rs"]
+mod prints;
+#[cfg(unix)]
+#[path = "runtime/requests.rs"]
+mod requests;
+#[cfg(unix)]
+#[path = "runtime/runner.rs"]
+pub mod runner;
+#[cfg(unix)]
+#[path = "runtime/scope.rs"]
+pub mod scope;
+#[cfg(all(target_os = "linux", feature = "notebook"))]
+#[path = "runtime/stdin.rs"]
+mod stdin;
+#[path = "runtime/style.rs"]
+pub mod style;
+#[cfg(unix)]
+#[path = "runtime/surroundings.rs"]
+mod surroundings;
+#[cfg(unix)]
+#[path = "runtime/waits/mod.rs"]
 mod waits;
 #[cfg(unix)]
+#[path = "runtime/warm.rs"]
 pub mod warm;
 
 pub use chart::plotters;

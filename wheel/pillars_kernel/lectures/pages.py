@@ -36,12 +36,19 @@ def with_pictures(text: str, folder: Path) -> str:
     return PICTURE.sub(embedded, text)
 
 
+def licence_of(package: str) -> str:
+    """The notice that goes with each copy of a package from npm."""
+    terms = (required_node_modules() / package / "LICENSE").read_text("utf-8")
+    return f"This page contains {package}, under the following licence.\n\n{terms}"
+
+
 class Page(Preprocessor):
     """Says what is missing before a template misses it, embeds pictures, and removes what needs a kernel."""
 
     def preprocess(self, notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
         # Templates name a file from the folder above the one that has `node_modules`.
         resources["node_modules"] = "/".join(required_node_modules().parts[-2:])
+        resources["licence_of"] = licence_of
         for cell in notebook.cells:
             if cell.cell_type == "markdown":
                 cell.source = with_pictures(cell.source, Path(resources["metadata"].get("path", "")))

@@ -101,7 +101,8 @@ fn is_exported(folder: &Path, module: &str, name: &str) -> bool {
     let is_passed_on = (0..modules.len()).all(|depth| {
         let parent = modules[..depth].iter().fold(folder.to_owned(), |path, it| path.join(it));
         let files = [parent.join("lib.rs"), parent.join("mod.rs"), parent.with_extension("rs")];
-        let text = files.map(read).concat();
+        let earlier = folder.join("earlier").join(modules[..depth].join("/")).join("mod.rs");
+        let text = files.map(read).concat() + &read(earlier);
         let text = text.replace("#[doc(hidden)]\npub ", "");
         text.contains(&format!("pub mod {};", modules[depth])) || exports(&text, modules[depth])
     });
@@ -127,6 +128,7 @@ fn scan() -> Vec<Scanned> {
             let inner = file.strip_prefix(&folder).unwrap().with_extension("");
             let inner = inner
                 .iter()
+                .skip_while(|it| *it == "earlier" || *it == "runtime")
                 .map(|it| it.to_str().unwrap())
                 .filter(|it| !["lib", "mod"].contains(it));
             let path: Vec<&str> = [name].into_iter().chain(inner).collect();

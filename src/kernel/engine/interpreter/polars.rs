@@ -9,7 +9,7 @@ use crate::parse::Split;
 use crate::polars::{self, Attached};
 use crate::prepare::{Prepared, Unprepared};
 use crate::session::SessionState;
-use pillars_jupyter::{Cell, CellError, CellIo};
+use pillars_jupyter::{Cell, CellError, CellIo, Outlined};
 
 impl Rust {
     /// Compiles a cell, with polars if the cell uses it. If polars is not built yet, it is built only when the cell fails
@@ -49,6 +49,28 @@ impl Rust {
             self.session.definitions.with_polars.remove(&cell.number);
             if is_certain { with } else { error }
         })
+    }
+
+    /// Starts the build of polars if one of these cells will need it.
+    pub(super) fn foresee_polars(&mut self, cells: &[Outlined]) {
+        let Some(begin) = self.begin_polars else { return };
+        let needs_polars = |Outlined { code, .. }: &Outlined| {
+            // Most cells need not be parsed.
+            if !code.split(|c: char| !c.is_alphanumeric() && c != '_').any(polars::is_certain) {
+                return false;
+            }
+            let (parts, _) = self.read(&Cell { code: code.clone(), number: self.cell_number });
+            let mut added =
+                parts.commands.iter().filter_map(|it| it.strip_prefix(super::commands::DEP));
+            added.any(|rest| polars::is_built_ahead(rest).is_some())
+                || self.session.polars_in_cell(&parts).iter().any(|name| polars::is_certain(name))
+        };
+        if cells.iter().any(needs_polars) {
+            self.begin_polars = None;
+            if let Some(build) = begin() {
+                self.stopper.spare(build);
+            }
+        }
     }
 
     /// Loads the library with polars for all cells that use it, and builds it first if it is missing.

@@ -13,6 +13,7 @@
 //! assert!(bounded.number_in_system()[0].mean > bounded.number_in_system()[2].mean);
 //! ```
 
+#[path = "earlier/backpressure/credits.rs"]
 mod credits;
 
 pub use credits::{CreditSurvey, Credits};

@@ -5,6 +5,7 @@
 //! exactly; beside it are a simulation and the laws for large groups (Frieze and Grimmett, 1985;
 //! Pittel, 1987; Karp and others, 2000).
 
+#[path = "earlier/gossip/flood.rs"]
 mod flood;
 mod rumor;
 

@@ -14,6 +14,7 @@
 //! assert_eq!((hasty.detection(1.0), calm.detection(1.0)), (Some(5.0), Some(25.0)));
 //! ```
 
+#[path = "earlier/health/pool.rs"]
 mod pool;
 
 use super::run_length::run_length;

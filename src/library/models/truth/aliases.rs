@@ -2,8 +2,11 @@
 
 // Copies of ABD and Paxos that reproduce the state counts which stateright publishes. The tests use them, and so does
 // chapter 7c of earlier versions.
+#[path = "earlier/aliases/linear.rs"]
 mod linear;
+#[path = "earlier/aliases/paxos.rs"]
 mod paxos;
+#[path = "earlier/aliases/register.rs"]
 mod register;
 
 use crate::commit::{Saga, SagaResult};

@@ -183,12 +183,16 @@ pub fn png(picture: &impl Picture) -> Vec<u8> {
     encoder.set_color(png::ColorType::Rgb);
     encoder.set_depth(png::BitDepth::Eight);
     encoder.set_compression(png::Compression::Balanced);
-    if picture.is_still() {
-        let palette;
-        (palette, pixels) = compact::indexed(&pixels);
+    let indexed = if picture.is_still() {
+        encoder.set_compression(png::Compression::High);
+        Some(compact::indexed(&pixels))
+    } else {
+        super::palette::indexed(&pixels)
+    };
+    if let Some((palette, indexes)) = indexed {
+        pixels = indexes;
         encoder.set_color(png::ColorType::Indexed);
         encoder.set_palette(palette);
-        encoder.set_compression(png::Compression::High);
         encoder.set_filter(png::Filter::NoFilter);
     }
     let written = encoder.write_header().and_then(|mut writer| {

@@ -16,6 +16,7 @@ mod lanes;
 mod legend;
 mod measured;
 mod names;
+mod palette;
 mod panels;
 mod pen;
 mod periods;

@@ -152,7 +152,10 @@ fn the_svg_has_a_painted_ground_and_all_texts() {
 #[test]
 fn the_png_is_twice_the_size_shown_and_has_ink_where_text_is() {
     let png = figure::png(&chart());
-    let mut reader = png::Decoder::new(std::io::Cursor::new(png)).read_info().unwrap();
+    let mut decoder = png::Decoder::new(std::io::Cursor::new(png));
+    decoder.set_transformations(png::Transformations::EXPAND);
+    let mut reader = decoder.read_info().unwrap();
+    assert_eq!(reader.info().color_type, png::ColorType::Indexed);
     let mut pixels = vec![0; reader.output_buffer_size().unwrap()];
     let info = reader.next_frame(&mut pixels).unwrap();
     assert_eq!((info.width, info.height), (1280, 800));

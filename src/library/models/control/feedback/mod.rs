@@ -28,6 +28,7 @@ mod plant;
 mod queue;
 mod scaled;
 mod service;
+#[path = "../earlier/feedback/threshold.rs"]
 mod threshold;
 
 pub use hpa::Hpa;

@@ -15,6 +15,7 @@ pub mod coordination;
 pub mod deploy;
 pub mod discovery;
 pub mod observability;
+#[path = "../earlier/operations/reconcile/mod.rs"]
 pub mod reconcile;
 pub mod scheduling;
 

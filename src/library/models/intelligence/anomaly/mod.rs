@@ -11,6 +11,7 @@
 mod chart;
 mod exact;
 mod runs;
+#[path = "../earlier/anomaly/watch.rs"]
 mod watch;
 
 pub use chart::{ControlChart, Watcher};

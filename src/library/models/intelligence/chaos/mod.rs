@@ -11,8 +11,10 @@
 //! assert_eq!(experiment.run(&Fault::kill(4), 1).verdict, ChaosVerdict::Refuted);
 //! ```
 
+#[path = "../earlier/chaos/experiment.rs"]
 mod experiment;
 mod fault;
+#[path = "../earlier/chaos/found.rs"]
 mod found;
 mod redundancy;
 mod run;

@@ -9,6 +9,7 @@ mod lookup;
 mod measure;
 mod merkle;
 mod popularity;
+#[path = "../earlier/placement/replication.rs"]
 mod replication;
 mod resharding;
 mod ring;

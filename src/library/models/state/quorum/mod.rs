@@ -17,6 +17,7 @@ pub mod node;
 mod optimum;
 mod plane;
 pub mod quorums;
+#[path = "../earlier/quorum/search.rs"]
 pub mod search;
 mod sets;
 mod simplex;

@@ -32,9 +32,11 @@ mod diagram;
 mod explored;
 mod happening;
 mod model;
+#[path = "../earlier/model_check/network.rs"]
 mod network;
 #[doc(hidden)]
 pub mod promises;
+#[path = "../earlier/model_check/protocol.rs"]
 mod protocol;
 #[doc(hidden)]
 pub mod rule_search;

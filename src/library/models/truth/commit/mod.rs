@@ -11,11 +11,15 @@
 //! println!("{}", found.counterexample().unwrap());
 //! ```
 
+#[path = "../earlier/commit/atomic_commit.rs"]
 mod atomic_commit;
+#[path = "../earlier/commit/blocking.rs"]
 mod blocking;
 mod cost;
+#[path = "../earlier/commit/node.rs"]
 mod node;
 mod paxos_spec;
+#[path = "../earlier/commit/register.rs"]
 mod register;
 mod saga;
 mod saga_run;

@@ -12,6 +12,7 @@ mod multi_message;
 mod single;
 mod slot_agreement;
 mod slot_validity;
+#[path = "../earlier/paxos/spec.rs"]
 mod spec;
 mod tenure;
 mod theory;

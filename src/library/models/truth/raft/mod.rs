@@ -4,12 +4,15 @@
 
 mod broken;
 mod clients;
+#[path = "../earlier/raft/elections.rs"]
 mod elections;
+#[path = "../earlier/raft/leases.rs"]
 mod leases;
 mod log;
 mod members;
 mod message;
 pub mod properties;
+#[path = "../earlier/raft/race.rs"]
 mod race;
 mod replica;
 mod replication;

@@ -14,7 +14,9 @@ mod random;
 mod schemes;
 mod shared_key;
 mod snapshot;
+#[path = "../earlier/time/sources.rs"]
 mod sources;
+#[path = "../earlier/time/synchronisation.rs"]
 mod synchronisation;
 mod transfers;
 mod truetime;

@@ -1,5 +1,6 @@
 //! Parallel work: scaling laws, stragglers, retry storms, and data locality.
 
+#[path = "../earlier/parallel/contention.rs"]
 mod contention;
 mod fanout;
 mod laws;

@@ -13,10 +13,12 @@
 //! ```
 
 mod blast_radius;
+#[path = "../../earlier/operations/deploy/canary.rs"]
 mod canary;
 mod group_sequential;
 mod proportions;
 mod rolling;
+#[path = "../../earlier/operations/deploy/sprt.rs"]
 mod sprt;
 
 pub use blast_radius::{BlastRadius, Release};

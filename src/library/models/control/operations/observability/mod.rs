@@ -16,10 +16,12 @@
 //! println!("{:.3}", ThresholdAlert::bayes(0.99, 0.01, 0.001));
 //! ```
 
+#[path = "../../earlier/operations/observability/accuracy.rs"]
 mod accuracy;
 mod alerts;
 mod burn;
 mod fleet;
+#[path = "../../earlier/operations/observability/ranks.rs"]
 mod ranks;
 mod sketch;
 mod traces;

@@ -14,10 +14,12 @@
 //! println!("{}", cluster.simulate(&PlacementPolicy::best(), Trials::new(5, 2000)).cpu);
 //! ```
 
+#[path = "../../earlier/operations/scheduling/churn.rs"]
 mod churn;
 mod cluster;
 mod engine;
 mod fit;
+#[path = "../../earlier/operations/scheduling/packing.rs"]
 mod packing;
 
 pub use churn::{ClusterLimits, churn};

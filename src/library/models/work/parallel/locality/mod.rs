@@ -11,6 +11,7 @@
 //! assert!(DelayScheduling::new(20, 400, 3).skips(60).local() > 0.9);
 //! ```
 
+#[path = "../../earlier/parallel/locality/delay.rs"]
 mod delay;
 mod distance;
 mod fair;

@@ -1,0 +1,69 @@
+//! `pillars accept`: saves the outputs that notebooks give now.
+
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::rc::Rc;
+
+use anyhow::Result;
+use clap::Args;
+
+use crate::commands::check::{documents, indented};
+use crate::notebook::broken::{self, Purpose};
+use crate::notebook::compare::{Difference, differences, environments};
+use crate::notebook::document::Document;
+use crate::notebook::execution::{Manner, Outcome, execute};
+use crate::notebook::jupytext;
+use crate::notebook::share::Share;
+
+/// Run notebooks and save outputs that have changed
+///
+/// Each change is shown, as by `pillars check`. A notebook in which a cell fails is not changed. If a
+/// notebook proposes edits, as in "Break it", their outputs are saved in the folder `broken` beside it.
+#[derive(Args)]
+pub struct Accept {
+    /// Notebooks or folders; a folder means all notebooks in it and its subfolders
+    #[arg(required = true, value_name = "NOTEBOOK|DIR")]
+    paths: Vec<PathBuf>,
+    #[command(flatten)]
+    manner: Manner,
+}
+
+impl Accept {
+    pub fn run(self) -> Result<ExitCode> {
+        jupytext::refuse(
+            &self.paths,
+            "is text and cannot hold outputs: use `pillars run --output-dir`",
+        )?;
+        let kept = documents(&self.paths)?;
+        let again = kept.values().map(Document::again).collect();
+        let edited: Vec<_> = kept.values().map(Document::again).collect();
+        let finish = move |now: Document, outcome, _| {
+            let (kept, name) = (&kept[&now.path], now.path.display());
+            if outcome != Outcome::Fine {
+                told!("{name}: not changed, because not all cells ran");
+                return Ok(outcome);
+            }
+            if let Some(other) =
+                environments(kept.environment().as_ref(), now.environment().as_ref())
+            {
+                told!("{name}: {other}");
+            }
+            let found = differences(kept.cells(), now.cells());
+            for Difference { cell, what } in &found {
+                told!("{name}: {cell}: the output has changed:\n{}", indented(what));
+            }
+            if now.bytes()? == kept.bytes()? {
+                told!("{name}: unchanged");
+            } else if !now.save(&now.path)? {
+                return Ok(Outcome::Failed(None));
+            } else {
+                told!("{name}: saved");
+            }
+            Ok(outcome)
+        };
+        match execute(again, self.manner, Share::default(), Rc::new(finish))? {
+            ExitCode::SUCCESS => broken::follow(&edited, self.manner, Purpose::Save),
+            failure => Ok(failure),
+        }
+    }
+}

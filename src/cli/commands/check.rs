@@ -1,0 +1,210 @@
+//! `pillars check`: whether notebooks still give the outputs that are saved in them.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::rc::Rc;
+use std::time::Duration;
+
+use anyhow::{Result, anyhow, bail};
+use clap::Args;
+use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
+
+use crate::files::{hint, write_whole};
+use crate::notebook::broken::{self, Purpose};
+use crate::notebook::compare::{Difference, differences, environments};
+use crate::notebook::document::{Document, cell_name};
+use crate::notebook::execution::{Finish, Manner, Outcome, execute, notebooks};
+use crate::notebook::share::Share;
+use crate::notebook::{executed, jupytext};
+use crate::setup::progress::seconds;
+
+/// Run notebooks and compare the outputs with the saved ones
+///
+/// Text, tables and vector graphics must match exactly; in bitmap images, small differences are ignored. The versions of
+/// the compiler and of the library's crates are compared too. Outputs of cells with the tag `nbval-ignore-output` are not
+/// compared. `pillars check` never changes a notebook; `pillars accept` saves the new outputs. The exit status is 1 if
+/// something differs or a cell fails. A notebook in one of jupytext's text forms has no outputs, and is only run.
+#[derive(Args)]
+pub struct Check {
+    /// Notebooks or folders; a folder means all notebooks in it and its subfolders
+    #[arg(required = true, value_name = "NOTEBOOK|DIR")]
+    paths: Vec<PathBuf>,
+    /// Also write the results to FILE as JUnit XML, which CI servers can display
+    #[arg(long, value_name = "FILE")]
+    junit: Option<PathBuf>,
+    /// Run nothing, and compare with the copies in DIR, which nbconvert has executed with this kernel
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["timeout", "jobs"])]
+    executed: Option<PathBuf>,
+    /// Make the edits that the notebooks propose, as in "Break it", and compare their outputs instead
+    #[arg(long, conflicts_with_all = ["junit", "executed"])]
+    edits: bool,
+    #[command(flatten)]
+    manner: Manner,
+}
+
+impl Check {
+    pub fn run(self) -> Result<ExitCode> {
+        let kept = documents(&self.paths)?;
+        let again: Vec<_> = kept.values().map(Document::again).collect();
+        if self.edits {
+            return broken::follow(&again, self.manner, Purpose::Compare);
+        }
+        let report = Rc::new(RefCell::new(Report::new("pillars check")));
+        let found = report.clone();
+        let runs = self.executed.is_none();
+        let finish = move |now: Document, outcome, took| {
+            let kept = &kept[&now.path];
+            let name = now.path.display().to_string();
+            let has_outputs = !jupytext::is_text(&now.path);
+            let environment = environments(kept.environment().as_ref(), now.environment().as_ref());
+            let environment = environment.filter(|_| has_outputs);
+            if let Some(other) = &environment {
+                told!("{name}: {other}; `pillars accept` records the current versions");
+            }
+            let found_here = match outcome {
+                Outcome::Fine if has_outputs => differences(kept.cells(), now.cells()),
+                _ => vec![],
+            };
+            for Difference { cell, what } in &found_here {
+                told!("{name}: {cell}: the output has changed:\n{}", indented(what));
+            }
+            let same = environment.is_none() && found_here.is_empty();
+            let differs = outcome == Outcome::Fine && !same;
+            let outcome = if differs { Outcome::Failed(None) } else { outcome };
+            if outcome == Outcome::Fine && !runs {
+                told!("{name}: unchanged");
+            } else if outcome == Outcome::Fine && has_outputs {
+                told!("{name}: unchanged, ran in {}", seconds(took));
+            } else if outcome == Outcome::Fine {
+                told!(
+                    "{name}: all cells ran and their claims hold, in {}; jupytext's text has no outputs to compare, so check its .ipynb for those",
+                    seconds(took)
+                );
+            }
+            found.borrow_mut().add_test_suite(suite(&now, environment, &found_here, outcome, took));
+            Ok(outcome)
+        };
+        if let Some(folder) = self.junit.as_ref().and_then(|path| path.parent()) {
+            fs::create_dir_all(folder).map_err(|error| {
+                anyhow!("cannot create {}: {error}{}", folder.display(), hint(&error))
+            })?;
+        }
+        let status = match &self.executed {
+            Some(folder) => compare(executed::copies(&self.paths, folder)?, Rc::new(finish)),
+            None => execute(again, self.manner, Share::default(), Rc::new(finish)),
+        };
+        if let Some(path) = &self.junit {
+            // XML does not allow these two characters, and quick-junit does not remove them.
+            let text = report.borrow().to_string()?.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}");
+            write_whole(path, text.as_bytes()).map_err(|error| {
+                anyhow!("cannot write {}: {error}{}", path.display(), hint(&error))
+            })?;
+        }
+        status
+    }
+}
+
+/// Finishes notebooks that have been executed already. The exit status is 1 if one failed.
+fn compare(copies: Vec<Document>, finish: Finish) -> Result<ExitCode> {
+    let (total, mut failed) = (copies.len(), 0);
+    for copy in copies {
+        let outcome = executed::outcome(&copy);
+        failed += usize::from(finish(copy, outcome, Duration::ZERO)? != Outcome::Fine);
+    }
+    if failed > 0 {
+        bail!("{failed} of {total} notebooks failed");
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Opens the notebooks in these files and folders, keyed by the path of each notebook.
+pub fn documents(paths: &[PathBuf]) -> Result<BTreeMap<PathBuf, Document>> {
+    let mut documents = BTreeMap::new();
+    for path in paths {
+        for (notebook, _) in notebooks(path)? {
+            documents.insert(notebook.clone(), jupytext::open(&notebook)?);
+        }
+    }
+    Ok(documents)
+}
+
+pub fn indented(text: &str) -> String {
+    text.lines().map(|line| format!("    {line}")).collect::<Vec<_>>().join("\n")
+}
+
+/// A notebook as a suite, each of its code cells as a test.
+fn suite(
+    now: &Document,
+    environment: Option<String>,
+    found: &[Difference],
+    outcome: Outcome,
+    took: Duration,
+) -> TestSuite {
+    let mut suite = TestSuite::new(now.path.display().to_string());
+    suite.set_time(took);
+    let failed = |kind, what: &str| {
+        let mut status = TestCaseStatus::non_success(kind);
+        let first = what.lines().find(|line| line.starts_with(['-', '+'])).or(what.lines().next());
+        status.set_message(first.unwrap_or_default()).set_description(what);
+        status
+    };
+    let of_environment = environment
+        .map_or_else(TestCaseStatus::success, |other| failed(NonSuccessKind::Failure, &other));
+    suite.add_test_case(TestCase::new("environment", of_environment));
+    // After an interrupt nothing is compared, and most cells have not run.
+    let mut ended = outcome == Outcome::Interrupted;
+    for (index, cell) in now.cells().iter().enumerate() {
+        if cell["cell_type"] != "code" {
+            continue;
+        }
+        let name = cell_name(index, cell);
+        let status = if ended {
+            TestCaseStatus::skipped()
+        } else if outcome == Outcome::Failed(Some(index)) {
+            ended = true;
+            let mut outputs = cell["outputs"].as_array().into_iter().flatten();
+            let error = outputs.find(|output| output["output_type"] == "error");
+            let what = error.and_then(|error| error["evalue"].as_str());
+            failed(NonSuccessKind::Error, what.unwrap_or_default())
+        } else if let Some(other) = found.iter().find(|other| other.cell == name) {
+            failed(NonSuccessKind::Failure, &other.what)
+        } else {
+            TestCaseStatus::success()
+        };
+        suite.add_test_case(TestCase::new(name, status));
+    }
+    suite
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use std::path::Path;
+
+    #[test]
+    fn a_report_names_the_cell_that_ended_a_notebook_and_passes_none_after_it() {
+        // Every cell has an error output. The first cell is skipped and keeps an old one; the second is
+        // allowed to fail.
+        let cell = |tag: &str| json!({"cell_type": "code", "execution_count": 1, "id": tag, "metadata": {"tags": [tag]}, "outputs": [{"output_type": "error"}], "source": "1;"});
+        let cells = ["skip-execution", "raises-exception", "other"].map(cell);
+        let text =
+            json!({"cells": cells, "metadata": {}, "nbformat": 4, "nbformat_minor": 5}).to_string();
+        let now = Document::parse(Path::new("x.ipynb"), &text).unwrap();
+        for (outcome, errors, skipped) in [
+            (Outcome::Fine, 0, 0),
+            (Outcome::Failed(None), 0, 0),
+            (Outcome::Failed(Some(1)), 1, 1),
+            (Outcome::Failed(Some(2)), 1, 0),
+            (Outcome::Interrupted, 0, 3),
+        ] {
+            let suite = suite(&now, None, &[], outcome, Duration::ZERO);
+            // The environment is a test too.
+            let counts = (suite.tests, suite.errors, suite.skipped);
+            assert_eq!(counts, (4, errors, skipped), "{outcome:?}");
+        }
+    }
+}

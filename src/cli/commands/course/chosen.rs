@@ -1,0 +1,89 @@
+//! The chapters that a lecturer has named, with the data that they read.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, Result, bail};
+
+use super::File;
+use crate::commands::chapters::originals;
+
+/// The files for the folder `notebooks` of a course. A name may also be a list with commas.
+pub fn files(names: &[String]) -> Result<Vec<File>> {
+    let names = names.iter().flat_map(|list| list.split(',')).map(str::trim);
+    let names: Vec<&str> = names.filter(|name| !name.is_empty()).collect();
+    if names.is_empty() {
+        return Ok(vec![]);
+    }
+    let folder = originals()?;
+    let all = entries(&folder)?;
+    let stems: Vec<&str> =
+        all.iter().filter_map(|path| path.file_name()?.to_str()?.strip_suffix(".ipynb")).collect();
+    let mut paths = vec![];
+    for name in names {
+        let chapter = folder.join(format!("{}.ipynb", chapter(name, &stems)?));
+        let text = fs::read_to_string(&chapter)?;
+        for data in entries(&folder.join("data"))? {
+            if text.contains(&*data.strip_prefix(&folder)?.to_string_lossy()) {
+                paths.extend(entries(&data)?);
+            }
+        }
+        paths.push(chapter);
+    }
+    paths.sort();
+    paths.dedup();
+    let licence = fs::read(folder.with_file_name("LICENSE"))?;
+    let mut files = vec![File::new("notebooks/LICENSE-pillars.txt", licence)];
+    for path in paths {
+        let name = Path::new("notebooks").join(path.strip_prefix(&folder)?);
+        files.push(File::new(name, fs::read(&path)?));
+    }
+    Ok(files)
+}
+
+fn entries(folder: &Path) -> Result<Vec<PathBuf>> {
+    let entries = fs::read_dir(folder).with_context(|| format!("cannot read {}", folder.display()));
+    let mut paths: Vec<_> = entries?.flatten().map(|entry| entry.path()).collect();
+    paths.sort();
+    Ok(paths)
+}
+
+/// The one of `stems` that is meant: `07a-replicated-log` may be called `7a`, `replicated-log`, or by its file.
+fn chapter<'a>(name: &str, stems: &[&'a str]) -> Result<&'a str> {
+    let file = name.rsplit('/').next().unwrap_or(name).to_lowercase();
+    let wanted = file.strip_suffix(".ipynb").unwrap_or(&file);
+    let is_meant = |stem: &&str| {
+        let (number, words) = stem.split_once('-').unwrap_or((stem, stem));
+        [*stem, number, words, short(stem), short(number)].contains(&wanted)
+    };
+    match stems.iter().copied().find(is_meant) {
+        Some(stem) => Ok(stem),
+        None => {
+            let all: Vec<_> = stems.iter().map(|stem| short(stem)).collect();
+            bail!("there is no chapter {name:?}: give the number of one of {}", all.join(", "))
+        }
+    }
+}
+
+/// Without the zero that makes a number sort.
+fn short(name: &str) -> &str {
+    name.strip_prefix('0').unwrap_or(name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_chapter_is_known_by_its_number_its_name_or_its_file() {
+        let stems = ["00-pillars", "01-queueing", "01b-variability", "10-operations"];
+        for name in ["1", "01", "Queueing", "1-queueing", "notebooks/01-queueing.ipynb"] {
+            assert_eq!(chapter(name, &stems).unwrap(), "01-queueing", "{name}");
+        }
+        for (name, stem) in [("0", "00-pillars"), ("1B", "01b-variability"), ("10", stems[3])] {
+            assert_eq!(chapter(name, &stems).unwrap(), stem);
+        }
+        let refused = chapter("100", &stems).unwrap_err().to_string();
+        assert!(refused.ends_with("1-queueing, 1b-variability, 10-operations"), "{refused}");
+    }
+}

@@ -1,0 +1,154 @@
+//! `pillars lab`: installs what is missing and opens the chapters.
+
+use std::env;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitCode};
+
+use anyhow::{Context as _, Result, ensure};
+use clap::Args;
+use pillars_prebuild::{came_with_program, source_root};
+
+use crate::commands::background;
+use crate::commands::chapters::{self, Edition};
+use crate::commands::kernel::Engine;
+use crate::setup::kernel_spec::{self, Owner, Selection};
+use crate::setup::{jupyterlab, python};
+use crate::shell::for_shell;
+
+/// Set up what is missing and open the chapters in JupyterLab
+///
+/// Uses the JupyterLab of the Python environment in which Pillars is installed, or the one on PATH. Without these, the
+/// first start installs JupyterLab in an environment of its own, with uv if that is on PATH. It also registers the kernel
+/// for this user, so that VS Code finds it, and builds the library for cells if that is missing. That takes a few
+/// minutes, in which you can read the chapters. If you interrupt it, the next start continues. Later starts take seconds.
+#[derive(Args)]
+pub struct Lab {
+    /// Open this folder of your own notebooks, and copy no chapters
+    #[arg(value_name = "DIR", conflicts_with = "chapters")]
+    folder: Option<PathBuf>,
+    /// Print the address instead of opening a browser
+    #[arg(long)]
+    no_browser: bool,
+    /// The port to listen on; if it is in use, JupyterLab chooses another
+    #[arg(long, value_name = "N")]
+    port: Option<u16>,
+    /// The folder to work in; chapters that are missing there are copied to it. Default: `notebooks` in a checkout, or
+    /// `pillars-chapters` in the home folder if Pillars was installed with pip or cargo
+    #[arg(long, value_name = "DIR")]
+    chapters: Option<PathBuf>,
+}
+
+/// The folder in the home folder to which the chapters are copied if Pillars was installed with pip or cargo.
+const CHAPTERS: &str = "pillars-chapters";
+
+impl Lab {
+    pub fn run(self) -> Result<ExitCode> {
+        let notebooks = self.chapters()?;
+        register_for_user();
+        // The library is compiled while Python packages are downloaded, and while the reader looks at saved outputs.
+        let mut build = background::begin_library();
+        let mut jupyter = jupyterlab::command().inspect_err(|_| {
+            if let Ok(Some(build)) = &mut build {
+                let _ = build.kill();
+            }
+        })?;
+        build?;
+        let is_wsl = env::var_os("WSL_DISTRO_NAME").is_some_and(|name| !name.is_empty());
+        jupyter.args(self.options(&notebooks, is_wsl));
+        told!("opening JupyterLab; press Ctrl-C to stop it");
+        // JupyterLab replaces this process, so that it gets the signals and sets the exit status.
+        let error = pillars_unix::replace(&mut jupyter);
+        Err(error)
+            .with_context(|| format!("cannot start {}", jupyter.get_program().to_string_lossy()))
+    }
+
+    /// JupyterLab's options.
+    fn options(&self, notebooks: &Path, is_wsl: bool) -> Vec<String> {
+        let options = [
+            self.no_browser.then(|| "--no-browser".to_owned()),
+            self.port.map(|port| format!("--port={port}")),
+            // In containers, the user is often root, for whom Jupyter needs this option.
+            is_root().then(|| "--allow-root".to_owned()),
+            // Jupyter would open a file of Linux, which a browser on Windows cannot find.
+            is_wsl.then(|| "--ServerApp.use_redirect_file=False".to_owned()),
+            Some(format!("--ServerApp.root_dir={}", notebooks.display())),
+            first_chapter(notebooks).map(|name| format!("--LabApp.default_url=/lab/tree/{name}")),
+        ];
+        options.into_iter().flatten().collect()
+    }
+
+    /// The folder to work in.
+    fn chapters(&self) -> Result<PathBuf> {
+        if let Some(folder) = &self.folder {
+            ensure!(folder.is_dir(), "{} is no folder: name one with notebooks", folder.display());
+            return Ok(std::path::absolute(folder)?);
+        }
+        let originals = chapters::originals()?;
+        let folder = match &self.chapters {
+            Some(folder) => std::path::absolute(folder)?,
+            None if came_with_program(&source_root()?) => env::home_dir()
+                .context("HOME is not set: set it, or choose a folder with --chapters DIR")?
+                .join(CHAPTERS),
+            None => return Ok(originals),
+        };
+        chapters::copy(&originals, &folder, Edition::WithResults)?;
+        Ok(folder)
+    }
+}
+
+/// Registers the kernel where VS Code and other front ends look for it, unless another kernel works there. JupyterLab
+/// does not depend on this, so a failure is only reported.
+fn register_for_user() {
+    let user = Selection::user();
+    let registered = user.dir().and_then(|dir| {
+        match kernel_spec::owner(&dir) {
+            Owner::ThisProgram => {}
+            Owner::Nobody => told!("kernelspec: {}", kernel_spec::install(&user, Engine::Fast)?.display()),
+            Owner::Installation(program) => told!(
+                "VS Code and other front ends use the kernel of {}: run `{} install` if they should use this one",
+                program.display(),
+                for_shell(&python::program()?)
+            ),
+            Owner::OtherProgram => told!(
+                "{} contains the kernel of another program: for VS Code and other front ends, run `{} install --name pillars-rust`",
+                dir.display(),
+                for_shell(&python::program()?)
+            ),
+        }
+        Ok(())
+    });
+    if let Err(error) = registered {
+        told!(
+            "VS Code and other front ends will not find the kernel until `pillars install` succeeds: {error:#}"
+        );
+    }
+}
+
+fn first_chapter(notebooks: &Path) -> Option<String> {
+    let names = fs::read_dir(notebooks)
+        .ok()?
+        .flatten()
+        .map(|entry| entry.file_name().to_string_lossy().into_owned());
+    names.filter(|name| name.ends_with(".ipynb")).min()
+}
+
+fn is_root() -> bool {
+    let id = Command::new("id").arg("-u").output();
+    id.is_ok_and(|output| output.stdout.trim_ascii() == b"0")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_on_wsl_the_browser_gets_the_address_and_not_a_file() {
+        let lab = Lab { folder: None, no_browser: false, port: None, chapters: None };
+        for is_wsl in [false, true] {
+            let options = lab.options(&chapters::originals().unwrap(), is_wsl).join(" ");
+            assert_eq!(options.contains("--ServerApp.use_redirect_file=False"), is_wsl);
+            assert!(options.ends_with("/lab/tree/00-pillars.ipynb"), "{options}");
+        }
+    }
+}

@@ -1,0 +1,22 @@
+//! The subcommands, each in a file of its name. `editor` and `run_files` serve the judge.
+
+pub mod accept;
+pub mod background;
+pub mod book;
+pub mod chapters;
+pub mod check;
+pub mod course;
+pub mod doctor;
+pub mod editor;
+pub mod export;
+pub mod format;
+pub mod homework;
+pub mod install;
+pub mod judge;
+pub mod kernel;
+pub mod lab;
+pub mod lint;
+pub mod run;
+pub mod run_files;
+pub mod text;
+pub mod uninstall;

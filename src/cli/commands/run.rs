@@ -1,0 +1,144 @@
+//! `pillars run`: notebooks from the command line, without Python.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::rc::Rc;
+
+use anyhow::{Result, anyhow, bail};
+use clap::Args;
+
+use crate::files::hint;
+use crate::notebook::document::Document;
+use crate::notebook::execution::{Manner, Outcome, execute, notebooks};
+use crate::notebook::jupytext;
+use crate::notebook::share::Share;
+use crate::setup::progress::seconds;
+
+/// Run notebooks, each in a new kernel, and report cells that fail
+///
+/// Without --in-place or --output-dir, the outputs are not saved. A cell that fails ends the run of its notebook, unless
+/// it has the tag `raises-exception`; the outputs up to there are saved. Cells with the tag `skip-execution` do not run.
+/// The exit status is 1 if a cell fails. A notebook may also be in jupytext's Markdown, MyST or percent form.
+#[derive(Args)]
+pub struct Run {
+    /// Notebooks or folders; a folder means all notebooks in it and its subfolders
+    #[arg(required = true, value_name = "NOTEBOOK|DIR")]
+    paths: Vec<PathBuf>,
+    /// Save the outputs in the notebooks themselves
+    #[arg(long, conflicts_with = "output_dir")]
+    in_place: bool,
+    /// Save the executed notebooks in DIR
+    #[arg(long, value_name = "DIR")]
+    output_dir: Option<PathBuf>,
+    /// Go on after a cell has failed, and do not count that as a failure of the run
+    #[arg(long)]
+    allow_errors: bool,
+    #[command(flatten)]
+    manner: Manner,
+    #[command(flatten)]
+    share: Share,
+}
+
+impl Run {
+    pub fn run(self) -> Result<ExitCode> {
+        if self.share.is_part() && (self.in_place || self.output_dir.is_some()) {
+            bail!(
+                "a run with --index has only some of the outputs: leave out --in-place and --output-dir"
+            );
+        }
+        if self.in_place {
+            jupytext::refuse(&self.paths, "is text and cannot hold outputs: use --output-dir")?;
+        }
+        let (documents, targets) = self.jobs()?;
+        let finish = move |document: Document, outcome, took| {
+            if let Some(target) = targets.get(&document.path)
+                && !document.save(target)?
+                && outcome == Outcome::Fine
+            {
+                return Ok(Outcome::Failed(None));
+            }
+            if outcome == Outcome::Fine {
+                told!("{}: ran in {}", document.path.display(), seconds(took));
+            }
+            Ok(outcome)
+        };
+        execute(
+            documents,
+            self.manner.allowing_errors(self.allow_errors),
+            self.share,
+            Rc::new(finish),
+        )
+    }
+
+    /// All notebooks, which are read and checked before the first one runs, and the file to which each is
+    /// saved, if any.
+    fn jobs(&self) -> Result<(Vec<Document>, BTreeMap<PathBuf, PathBuf>)> {
+        let (mut documents, mut targets) = (Vec::new(), BTreeMap::new());
+        for path in &self.paths {
+            for (notebook, name) in notebooks(path)? {
+                if self.output_dir.as_ref().is_some_and(|dir| is_output(&notebook, dir, path)) {
+                    continue;
+                }
+                documents.push(jupytext::open(&notebook)?);
+                let target = match &self.output_dir {
+                    Some(dir) if jupytext::is_text(&name) => dir.join(name.with_extension("ipynb")),
+                    Some(dir) => dir.join(&name),
+                    None if self.in_place => notebook.clone(),
+                    None => continue,
+                };
+                if targets.values().any(|other| *other == target) {
+                    bail!(
+                        "two notebooks would be saved as {}: run them separately, each with another --output-dir",
+                        target.display()
+                    );
+                }
+                targets.insert(notebook, target);
+            }
+        }
+        for parent in targets.values().filter_map(|target| target.parent()) {
+            fs::create_dir_all(parent).map_err(|error| {
+                anyhow!("cannot create {}: {error}{}", parent.display(), hint(&error))
+            })?;
+        }
+        Ok((documents, targets))
+    }
+}
+
+/// Whether a notebook is the output of an earlier run: it is in the folder for outputs, which is inside the
+/// folder to run.
+fn is_output(notebook: &Path, outputs: &Path, run: &Path) -> bool {
+    let [notebook, outputs, run] = [notebook, outputs, run].map(|path| fs::canonicalize(path).ok());
+    let is_within = |path: &Option<PathBuf>, dir: &Option<PathBuf>| {
+        path.as_ref()
+            .zip(dir.as_ref())
+            .is_some_and(|(path, dir)| path != dir && path.starts_with(dir))
+    };
+    is_within(&notebook, &outputs) && is_within(&outputs, &run)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_an_earlier_run_has_made_is_known() {
+        let root = std::env::temp_dir().join(format!("pillars-outputs-{}", std::process::id()));
+        fs::create_dir_all(root.join("week/out")).unwrap();
+        fs::write(root.join("week/a.ipynb"), "").unwrap();
+        fs::write(root.join("week/out/a.ipynb"), "").unwrap();
+        for (notebook, outputs, run, expected) in [
+            ("week/out/a.ipynb", "week/out", "week", true),
+            ("week/a.ipynb", "week/out", "week", false),
+            ("week/a.ipynb", "week", "week", false),
+            ("week/a.ipynb", "", "week", false),
+            ("week/a.ipynb", "new", "week", false),
+            ("week/out/a.ipynb", "week/out", "week/out/a.ipynb", false),
+        ] {
+            let [notebook, outputs, run] = [notebook, outputs, run].map(|path| root.join(path));
+            assert_eq!(is_output(&notebook, &outputs, &run), expected, "{outputs:?}");
+        }
+        fs::remove_dir_all(root).unwrap();
+    }
+}

@@ -1,0 +1,244 @@
+//! What a notebook shows after each of its [`edits`]. These outputs would double its size, so they are kept in
+//! `broken/NAME.json` beside it, where the book finds them.
+//!
+//! Each edit gets a *trial*: a run of the edited notebook in a new kernel, down to the last cell that the edit shows.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::rc::Rc;
+
+use anyhow::{Context as _, Result, anyhow};
+use pillars_ipc::Originals;
+use pillars_parse::directives::take_commands;
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+
+use crate::commands::check::indented;
+use crate::files::{hint, write_whole};
+use crate::notebook::compare::{Difference, differences, is_ignored};
+use crate::notebook::document::{Document, cell_name, has_tag};
+use crate::notebook::edits::{self, Edit};
+use crate::notebook::execution::{INTERRUPTED, Manner, Outcome, execute};
+use crate::notebook::session::RuntimeDir;
+use crate::notebook::share::Share;
+
+/// What becomes of the outputs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Purpose {
+    Save,
+    Compare,
+}
+
+/// A notebook with edits, and what its trials have given so far.
+struct Trials<'a> {
+    sound: &'a Document,
+    edits: Vec<Edit>,
+    results: Vec<Value>,
+    originals: Originals,
+    had_effects: bool,
+}
+
+impl<'a> Trials<'a> {
+    fn new(sound: &'a Document, originals: PathBuf) -> Result<Self> {
+        let mut edits = edits::of(sound)?;
+        edits.retain(|edit| !edit.runs.is_empty());
+
+        // The process that runs cells reports its effects only on Linux, and does not run the shell's commands.
+        let code = sound.cells().iter().filter(|cell| cell["cell_type"] == "code");
+        let mut commands =
+            code.flat_map(|cell| take_commands(cell["source"].as_str().unwrap_or_default()).0);
+        let had_effects = !cfg!(target_os = "linux") || commands.any(|it| it.starts_with('!'));
+        Ok(Self { sound, edits, results: vec![], originals: Originals(originals), had_effects })
+    }
+
+    /// The notebook for a trial, unless an earlier one has failed.
+    fn edited(&self, nth: usize) -> Option<Document> {
+        let edit = self.edits.get(nth).filter(|_| self.results.len() == nth)?;
+        let last = edit.runs.iter().fold(edit.cell, |last, at| last.max(*at));
+        let mut cells = self.sound.cells()[..=last].to_vec();
+        cells[edit.cell]["source"] = json!(edit.source);
+        for (at, cell) in cells.iter_mut().enumerate().skip(edit.cell) {
+            // A claim that fails is a result.
+            if !has_tag(cell, "skip-execution") || at == edit.cell || edit.runs.contains(&at) {
+                cell["metadata"]["tags"] = json!(["raises-exception"]);
+            }
+        }
+
+        let mut edited = self.sound.with_cells(cells);
+        edited.variables.push((Originals::VARIABLE, self.originals.0.clone().into()));
+        Some(edited)
+    }
+
+    /// Takes the cells of the next trial, after their run.
+    fn add(&mut self, ran: &[Value]) {
+        let Edit { cell, runs, stated, .. } = &self.edits[self.results.len()];
+        for at in [cell].into_iter().chain(runs) {
+            let saved = compile_error(&self.sound.cells()[*at]);
+            if let Some(error) = compile_error(&ran[*at]).filter(|it| Some(*it) != saved) {
+                let (path, name) = (self.sound.path.display(), cell_name(*at, &ran[*at]));
+                return told!(
+                    "{path}: an edit does not compile: {name} fails without {}: {error}",
+                    stated["old"]
+                );
+            }
+        }
+
+        let shown =
+            runs.iter().filter(|at| *at == cell).chain(runs.iter().filter(|at| *at != cell));
+        let cells: Vec<Value> = shown.map(|at| light(&ran[*at])).collect();
+        self.results.push(json!({ "cell": stated["cell"], "old": stated["old"], "new": stated["new"], "cells": cells }));
+    }
+
+    /// Saves the results, or compares them with the saved ones.
+    fn finish(&self, purpose: Purpose) -> Result<Outcome> {
+        if self.results.len() < self.edits.len() {
+            return Ok(Outcome::Failed(None));
+        }
+        let cells = self.sound.cells();
+        let ignored =
+            cells.iter().filter(|cell| is_ignored(cell)).filter_map(|it| it["id"].as_str());
+        let record = json!({ "version": 1, "code": hash_of_code(cells), "edits": self.results });
+        keep(&file_of(&self.sound.path), &record, &ignored.collect(), purpose)
+    }
+}
+
+fn compile_error(cell: &Value) -> Option<&Value> {
+    let error = cell["outputs"].as_array()?.iter().find(|it| it["ename"] == "CompileError")?;
+    Some(&error["evalue"])
+}
+
+/// The book shows the outputs only if it finds the same hash; see `book/edits.py`.
+fn hash_of_code(cells: &[Value]) -> String {
+    let code = cells.iter().filter(|cell| cell["cell_type"] == "code");
+    let sources: Vec<&str> = code.filter_map(|cell| cell["source"].as_str()).collect();
+    Sha256::digest(sources.join("\0")).iter().fold(String::new(), |mut text, byte| {
+        _ = write!(text, "{byte:02x}");
+        text
+    })
+}
+
+/// A cell with only its id and what a page shows of its outputs. Notices and numbers of cells concern one session.
+fn light(cell: &Value) -> Value {
+    let outputs = cell["outputs"].as_array().into_iter().flatten();
+    let light = |output: &Value| match output["output_type"].as_str() {
+        Some("stream") => output.clone(),
+        Some("error") => {
+            let first_line = output["evalue"].as_str().and_then(|it| it.lines().next());
+            json!({ "output_type": "error", "ename": output["ename"], "evalue": first_line, "traceback": [] })
+        }
+        _ => {
+            let mut data = output["data"].as_object().cloned().unwrap_or_default();
+            let has_page = data.contains_key("text/html");
+            data.retain(|kind, _| !has_page || kind.starts_with("text/"));
+            json!({ "output_type": "display_data", "data": data, "metadata": {} })
+        }
+    };
+    let outputs: Vec<Value> = outputs.filter(|it| it["name"] != "stderr").map(light).collect();
+    json!({ "cell_type": "code", "id": cell["id"], "metadata": {}, "outputs": outputs })
+}
+
+fn file_of(notebook: &Path) -> PathBuf {
+    let name = notebook.with_extension("json");
+    notebook.with_file_name("broken").join(name.file_name().unwrap_or_default())
+}
+
+/// Follows the edits of those notebooks that have any. The exit status is 1 if one fails or, for a comparison, differs.
+pub fn follow(documents: &[Document], manner: Manner, purpose: Purpose) -> Result<ExitCode> {
+    let (folder, mut all) = (RuntimeDir::create()?, vec![]);
+    for (nth, document) in documents.iter().enumerate() {
+        all.push(Trials::new(document, folder.0.join(nth.to_string()))?);
+    }
+    all.retain(|trials| !trials.edits.is_empty());
+
+    // The trials of one notebook may write the same files, so they do not run side by side.
+    for nth in 0..all.iter().map(|it| it.edits.len()).max().unwrap_or(0) {
+        let ran = run(all.iter().filter_map(|it| it.edited(nth)).collect(), manner);
+        for trials in all.iter_mut().rev() {
+            let path = trials.sound.path.display();
+            let undone = trials.originals.put_back();
+            trials.had_effects |= undone.with_context(|| format!("cannot put back the files that an edit of {path} has changed; run that notebook again"))?;
+        }
+        let (status, ran) = ran?;
+        if status == ExitCode::from(INTERRUPTED) {
+            return Ok(status);
+        }
+        for trials in &mut all {
+            ran.get(&trials.sound.path).inspect(|it| trials.add(it.cells()));
+        }
+    }
+
+    // What a program has written for a trial cannot be put back.
+    let with_effects = all.iter().filter(|it| it.had_effects).map(|it| it.sound.again());
+    let (mut status, _) = run(with_effects.collect(), manner)?;
+    for trials in &all {
+        if trials.finish(purpose)? != Outcome::Fine {
+            status = ExitCode::FAILURE;
+        }
+    }
+    Ok(status)
+}
+
+/// Runs notebooks, and returns those that have run to their ends.
+fn run(
+    documents: Vec<Document>,
+    manner: Manner,
+) -> Result<(ExitCode, BTreeMap<PathBuf, Document>)> {
+    let all = Rc::new(RefCell::new(BTreeMap::new()));
+    let fine = all.clone();
+    let finish = move |ran: Document, outcome, _| {
+        fine.borrow_mut().extend((outcome == Outcome::Fine).then(|| (ran.path.clone(), ran)));
+        Ok(outcome)
+    };
+    let status = match documents.is_empty() {
+        true => ExitCode::SUCCESS,
+        false => execute(documents, manner, Share::default(), Rc::new(finish))?,
+    };
+    Ok((status, all.take()))
+}
+
+/// A record without the outputs of these cells.
+fn without(mut record: Value, ignored: &BTreeSet<&str>) -> Value {
+    let edits = record.get_mut("edits").and_then(Value::as_array_mut).into_iter().flatten();
+    for cell in edits.filter_map(|edit| edit.get_mut("cells")?.as_array_mut()).flatten() {
+        if cell["id"].as_str().is_some_and(|id| ignored.contains(id)) {
+            cell["outputs"] = json!([]);
+        }
+    }
+    record
+}
+
+fn keep(
+    file: &Path,
+    record: &Value,
+    ignored: &BTreeSet<&str>,
+    purpose: Purpose,
+) -> Result<Outcome> {
+    let name = file.display();
+    let text = fs::read_to_string(file).unwrap_or_default();
+    let kept = without(serde_json::from_str(&text).unwrap_or_default(), ignored);
+    let now = without(record.clone(), ignored);
+    if kept == now {
+        told!("{name}: unchanged");
+        return Ok(Outcome::Fine);
+    }
+    let cells = |record: &Value| -> Vec<Value> {
+        let edits = record["edits"].as_array().into_iter().flatten();
+        edits.flat_map(|edit| edit["cells"].as_array()).flatten().cloned().collect()
+    };
+    for Difference { cell, what } in differences(&cells(&kept), &cells(&now)) {
+        told!("{name}: {cell}: the output after an edit has changed:\n{}", indented(&what));
+    }
+    if purpose == Purpose::Compare {
+        told!("{name}: is not what the notebook's edits give now; `pillars accept` saves that");
+        return Ok(Outcome::Failed(None));
+    }
+    let folder = file.parent().map_or(Ok(()), fs::create_dir_all);
+    let written = folder.and_then(|()| write_whole(file, format!("{record:#}\n").as_bytes()));
+    written.map_err(|error| anyhow!("cannot write {name}: {error}{}", hint(&error)))?;
+    told!("{name}: saved");
+    Ok(Outcome::Fine)
+}

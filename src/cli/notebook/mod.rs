@@ -1,0 +1,15 @@
+//! Notebooks as the commands need them: read, executed in a kernel, compared and written.
+
+pub mod broken;
+pub mod compare;
+pub mod document;
+pub mod edits;
+pub mod executed;
+pub mod execution;
+pub mod hiding;
+pub mod jupytext;
+pub mod outputs;
+pub mod rustfmt;
+pub mod session;
+pub mod share;
+pub mod spoilers;

@@ -1,0 +1,7 @@
+//! What has to be on a machine before a cell runs: Python, JupyterLab with the extension, the kernelspec and the libraries.
+
+pub mod extension;
+pub mod jupyterlab;
+pub mod kernel_spec;
+pub mod progress;
+pub mod python;
