@@ -15,7 +15,14 @@ import psutil
 from jupyter_client.manager import start_new_kernel
 
 NOTEBOOKS = pathlib.Path(__file__).resolve().parents[1] / "notebooks"
-CHAPTERS = ["01-queueing", "04-placement", "09-control", "10-operations", "11b-learning-by-trying"]
+CHAPTERS = [
+    "01-queueing",
+    "04-placement",
+    "07a-replicated-log",
+    "09-control",
+    "10-operations",
+    "11b-learning-by-trying",
+]
 PORT = 8968
 
 

@@ -32,7 +32,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: python3 -m venv target/clients && target/clients/bin/pip install --requirement tests/requirements.txt
-      - run: target/clients/bin/python tests/clients/test_book.py Course
+      - run: target/clients/bin/pytest tests/clients/publishing/test_book.py::Course
 
   publish:
     needs: [build, test]

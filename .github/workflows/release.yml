@@ -18,12 +18,10 @@ jobs:
         with:
           # The notebooks of earlier versions come from the history.
           fetch-depth: 0
-      - name: All chapters in all clients, the notebooks and examples of earlier versions, and the fuzzers
-        run: cargo test --locked --test release
-      - name: The reliability of the labs' judge over many seeds
-        run: LAB_SEEDS=10 cargo test --locked --test labs -- --ignored
-      - name: The reliability of check_replica over many seeds
-        run: cargo test --locked --test models check_replica -- --ignored
+      - name: Allow the namespaces in which submissions are graded
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - uses: mamba-org/setup-micromamba@v3
+      - run: .ci/full releases thorough
   wheels:
     runs-on: ubuntu-latest
     container:

@@ -14,7 +14,7 @@ from surface import Surface, breaks
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "target/api"
-PROMISED = "b2494e70"
+PROMISED = ["b2494e70", "c259563b"]
 
 # Only code that the engine generates calls these modules.
 INTERNAL = ("pillars::allocator", "pillars::cell", "pillars::harness", "pillars::runner")
@@ -47,12 +47,10 @@ def of_commit(commit: str) -> pathlib.Path:
     return done
 
 
-def main() -> None:
-    commit = sys.argv[1] if len(sys.argv) > 1 else PROMISED
+def compare_with(commit: str) -> None:
     old = Surface(of_commit(commit), "pillars", INTERNAL)
     if "pillars::prelude::Queue" not in old.homes or "Queue" not in json.dumps(list(old.facts)):
         sys.exit("rustdoc's JSON was not understood: adapt tests/api/surface.py to its format")
-    document(ROOT, FOLDER / "today")
     found = breaks(old, Surface(FOLDER / "today/doc", "pillars", INTERNAL))
     print(f"{len(old.homes)} paths and {len(old.facts)} facts of {commit} compared", *found, sep="\n")
     if found:
@@ -60,4 +58,6 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    document(ROOT, FOLDER / "today")
+    for commit in sys.argv[1:] or PROMISED:
+        compare_with(commit)

@@ -6,7 +6,10 @@ import subprocess
 import tempfile
 import unittest
 
+import pytest
 from surface import Surface, breaks
+
+pytestmark = pytest.mark.api
 
 # The items are in another crate than their paths, as the models are.
 OUTER = "pub mod prelude { pub use inner::shapes::*; }"
@@ -85,7 +88,3 @@ class Changes(unittest.TestCase):
         for old, new in HARMLESS:
             with self.subTest(new):
                 self.assertEqual(self.found(old, new), "")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -38,42 +38,13 @@ pub fn jupyter(program: &str) -> Command {
     command
 }
 
-/// A folder with what tests need from npm.
-pub fn node_modules() -> PathBuf {
-    static FOLDER: OnceLock<PathBuf> = OnceLock::new();
-    let make = || {
-        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/services");
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("services");
-        let wanted = std::fs::read_to_string(source.join("package-lock.json")).unwrap();
-        let stamp = folder.join("installed");
-        if std::fs::read_to_string(&stamp).is_ok_and(|has| has == wanted) {
-            return folder;
-        }
-        let folder = scratch("services");
-        for file in ["package.json", "package-lock.json"] {
-            std::fs::copy(source.join(file), folder.join(file)).unwrap();
-        }
-        run(Command::new("npm").args(["ci", "--no-audit", "--no-fund"]).current_dir(&folder));
-        std::fs::write(&stamp, wanted).unwrap();
-        folder
-    };
-    FOLDER.get_or_init(make).clone()
-}
-
-/// The test by JupyterLab's client.
-pub fn services() -> Command {
-    let folder = node_modules();
-    let test = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/services/test.js");
-    std::fs::copy(test, folder.join("test.js")).unwrap();
-    let mut command = jupyter("python");
-    // The same environment, for another program.
-    let python = command.get_program().to_owned();
-    let mut node = Command::new("node");
-    for (name, value) in command.env("NODE_NO_WARNINGS", "1").get_envs() {
-        node.env(name, value.unwrap_or_default());
-    }
-    node.arg(folder.join("test.js")).arg(python).current_dir(&folder);
-    node
+/// Pytest on a file in `tests/clients`.
+pub fn pytest(file: &str) -> Command {
+    let mut python = jupyter("python");
+    python
+        .args(["-m", "pytest"])
+        .arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients").join(file));
+    python
 }
 
 /// For engines inside the test itself: the same home, with the library in it.
@@ -111,7 +82,8 @@ fn home() -> PathBuf {
 fn installed() -> PathBuf {
     static INSTALLED: OnceLock<PathBuf> = OnceLock::new();
     let install = || {
-        let prefix = scratch("prefix");
+        // Other test programs may be using it.
+        let prefix = Path::new(env!("CARGO_TARGET_TMPDIR")).join("prefix");
         let clients = std::thread::spawn(environment);
         let mut install = bare_pillars();
         // What else there is to compile would take the processors from the tests.
@@ -129,20 +101,10 @@ fn installed() -> PathBuf {
 fn environment() -> PathBuf {
     static ENVIRONMENT: OnceLock<PathBuf> = OnceLock::new();
     let make = || {
-        let requirements = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/requirements.txt");
-        let wanted = std::fs::read_to_string(&requirements).unwrap();
+        let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/environment.py");
         let usual = Path::new(env!("CARGO_TARGET_TMPDIR")).join("clients");
         let folder = std::env::var_os("PILLARS_TEST_CLIENTS").map_or(usual, PathBuf::from);
-        let stamp = folder.join("requirements.txt");
-        if std::fs::read_to_string(&stamp).is_ok_and(|has| has == wanted) {
-            return folder;
-        }
-        let _ = std::fs::remove_dir_all(&folder);
-        run(Command::new("python3").args(["-m", "venv"]).arg(&folder));
-        run(Command::new(folder.join("bin/python"))
-            .args(["-m", "pip", "install", "--quiet", "--no-compile", "--no-deps", "--requirement"])
-            .arg(&requirements));
-        std::fs::write(stamp, wanted).unwrap();
+        run(Command::new("python3").arg(script).arg(&folder));
         folder
     };
     ENVIRONMENT.get_or_init(make).clone()

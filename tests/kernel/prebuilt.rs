@@ -229,7 +229,7 @@ const NAMES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/library/polars/nam
 const WORDS: usize = 400;
 
 #[test]
-#[ignore = "compiles polars"]
+#[ignore = "polars: compiles polars"]
 fn the_engine_knows_the_names_that_only_polars_has() {
     let library = library();
     let polars = Polars::build(&library, &mut |_| {}).unwrap();

@@ -104,7 +104,7 @@ fn the_checkers_print_nothing_and_a_replay_prints_under_the_step() {
 
 /// With only its own steps left out, this run has over a thousand.
 #[test]
-#[ignore = "compiles a solution"]
+#[ignore = "other: compiles a solution"]
 fn a_long_run_is_shrunk_and_a_repeated_call_is_named() {
     let folder = workplace("shrunk");
     edit(&folder.join("store.rs"), "number <= last", "number < last");

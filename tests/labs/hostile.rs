@@ -28,7 +28,7 @@ impl Actor for Odd {
 fn odd(way: usize) -> Lab { Lab::key_value(Odd { way, calls: 0 }, Odd { way, calls: 0 }) }"#;
 
 #[test]
-#[ignore = "waits for a handler that sleeps"]
+#[ignore = "mistakes: waits for a handler that sleeps"]
 fn a_solution_that_ends_hangs_or_grows_gets_a_clear_result() {
     let each = r#"for way in 0..6 { println!("{}\n§", odd(way).stage(1)) }"#;
     let said = printed(&workplace("odd"), &[CLIENT, each]);

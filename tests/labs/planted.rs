@@ -34,31 +34,31 @@ fn judges(lab: usize, name: &str) {
 }
 
 #[test]
-#[ignore = "compiles a solution"]
+#[ignore = "mistakes: compiles a solution"]
 fn key_value() {
     judges(1, "key_value");
 }
 
 #[test]
-#[ignore = "compiles a solution"]
+#[ignore = "mistakes: compiles a solution"]
 fn primary_backup() {
     judges(2, "primary_backup");
 }
 
 #[test]
-#[ignore = "compiles a solution"]
+#[ignore = "mistakes: compiles a solution"]
 fn replicated_log() {
     judges(3, "replicated_log");
 }
 
 #[test]
-#[ignore = "compiles a solution"]
+#[ignore = "mistakes: compiles a solution"]
 fn sharded_store() {
     judges(4, "sharded_store");
 }
 
 #[test]
-#[ignore = "compiles a solution"]
+#[ignore = "mistakes: compiles a solution"]
 fn transactions() {
     judges(5, "transactions");
 }

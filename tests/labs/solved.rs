@@ -16,7 +16,7 @@ pub fn passes() -> String {
 }
 
 #[test]
-#[ignore = "compiles four solutions"]
+#[ignore = "exercises: compiles four solutions"]
 fn solutions_of_other_designs_pass() {
     for name in ["chain", "multi_paxos", "configurations", "coordinator"] {
         let said = printed(&workplace(name), &[&format!(":load {name}.rs"), &passes()]);
@@ -25,14 +25,14 @@ fn solutions_of_other_designs_pass() {
 }
 
 #[test]
-#[ignore = "runs the handouts"]
+#[ignore = "exercises: runs the handouts"]
 fn the_handouts_show_what_is_saved() {
     let ran = pillars().arg("check").arg(here().join("../../notebooks/labs")).output().unwrap();
     assert!(ran.status.success(), "{}", shown(&ran));
 }
 
 #[test]
-#[ignore = "runs for five seconds"]
+#[ignore = "exercises: runs for five seconds"]
 fn a_solution_survives_a_kill_in_real_processes_only_with_its_sync() {
     let folder = workplace("real");
     let source = std::fs::read_to_string(folder.join("key_value.rs")).unwrap();

@@ -35,41 +35,71 @@ fn each_mistake_names_one_place_in_the_notebooks() {
 }
 
 #[test]
-#[ignore = "fuzzes each step with each of its mistakes"]
-fn the_fuzzer_finds_the_mistakes_and_passes_the_solutions() {
+#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+fn register() {
+    the_fuzzer_finds_the_mistakes_and_passes_the_solution("1-register");
+}
+
+#[test]
+#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+fn election() {
+    the_fuzzer_finds_the_mistakes_and_passes_the_solution("2-election");
+}
+
+#[test]
+#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+fn log() {
+    the_fuzzer_finds_the_mistakes_and_passes_the_solution("3-log");
+}
+
+#[test]
+#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+fn store() {
+    the_fuzzer_finds_the_mistakes_and_passes_the_solution("4-store");
+}
+
+#[test]
+#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+fn snapshots() {
+    the_fuzzer_finds_the_mistakes_and_passes_the_solution("5-snapshots");
+}
+
+#[test]
+#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+fn membership() {
+    the_fuzzer_finds_the_mistakes_and_passes_the_solution("6-membership");
+}
+
+fn the_fuzzer_finds_the_mistakes_and_passes_the_solution(step: &str) {
     let mut wrong = vec![];
-    for step in STEPS {
-        let (text, folder) = (listed(step), workplace(&format!("store-{step}")));
-        let (mistakes, switch) = mistakes(&text);
-        plant_all(&folder, &mistakes);
-        let all_seeds: Vec<u64> = [1917].into_iter().chain(1..seeds()).collect();
-        // The number 0 plants nothing.
-        let mut checks: Vec<(usize, u64)> = all_seeds.iter().map(|seed| (0, *seed)).collect();
-        for (number, it) in (1..).zip(&mistakes).filter(|(_, it)| !it.is_missed) {
-            let count = if it.words.is_some() { all_seeds.len() } else { 1 };
-            checks.extend(all_seeds[..count].iter().map(|seed| (number, *seed)));
-        }
-        let fuzz = format!(
-            r#"for (number, seed) in {checks:?} {{
+    let (text, folder) = (listed(step), workplace(&format!("store-{step}")));
+    let (mistakes, switch) = mistakes(&text);
+    plant_all(&folder, &mistakes);
+    let all_seeds: Vec<u64> = [1917].into_iter().chain(1..seeds()).collect();
+    // The number 0 plants nothing.
+    let mut checks: Vec<(usize, u64)> = all_seeds.iter().map(|seed| (0, *seed)).collect();
+    for (number, it) in (1..).zip(&mistakes).filter(|(_, it)| !it.is_missed) {
+        let count = if it.words.is_some() { all_seeds.len() } else { 1 };
+        checks.extend(all_seeds[..count].iter().map(|seed| (number, *seed)));
+    }
+    let fuzz = format!(
+        r#"for (number, seed) in {checks:?} {{
                 plant(number);
                 let found = system().fuzz(seed);
                 let first = found.mistakes.first().map(|it| format!("{{}}: {{}}", it.property, it.what));
                 println!("{{}} {{}}", found.holds(), first.unwrap_or_default().replace('\n', " "));
             }}"#
-        );
-        let verdicts = printed(&folder, &[&switch, &format!(":load {step}.ipynb"), &fuzz]);
-        assert_eq!(verdicts.lines().count(), checks.len(), "{step}");
-        for ((number, seed), verdict) in checks.into_iter().zip(verdicts.lines()) {
-            let mistake = number.checked_sub(1).map(|at| &mistakes[at]);
-            let is_right = match mistake {
-                None => verdict.starts_with("true"),
-                Some(it) => {
-                    verdict.contains(": ") && verdict.contains(it.words.unwrap_or_default())
-                }
-            };
-            let name = mistake.map_or("the solution", |it| it.name);
-            wrong.extend((!is_right).then(|| format!("{step}, {name}, seed {seed}: {verdict}")));
-        }
+    );
+    let verdicts = printed(&folder, &[&switch, &format!(":load {step}.ipynb"), &fuzz]);
+    assert_eq!(verdicts.lines().count(), checks.len(), "{step}");
+    for ((number, seed), verdict) in checks.into_iter().zip(verdicts.lines()) {
+        let mistake = number.checked_sub(1).map(|at| &mistakes[at]);
+        let is_right = match mistake {
+            None => verdict.starts_with("true"),
+            Some(it) => verdict.contains(": ") && verdict.contains(it.words.unwrap_or_default()),
+        };
+        let name = mistake.map_or("the solution", |it| it.name);
+        wrong.extend((!is_right).then(|| format!("{step}, {name}, seed {seed}: {verdict}")));
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }

@@ -74,7 +74,7 @@ fn every_algorithm_has_a_mistake_to_plant() {
 }
 
 #[test]
-#[ignore = "compiles every algorithm of the course"]
+#[ignore = "mistakes: compiles every algorithm of the course"]
 fn a_claim_fails_for_each_planted_mistake() {
     let (folder, out) = (scratch("planted"), scratch("planted-run"));
     let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/data");

@@ -4,7 +4,7 @@
 mod common;
 
 use common::notebooks::{notebook_of, read_notebook};
-use common::{jupyter, pillars, scratch, shown};
+use common::{pillars, pytest, scratch, shown};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -61,13 +61,12 @@ fn file(path: &str) -> PathBuf {
 
 /// Debian's Rust has no shared standard library.
 #[test]
-#[ignore = "compiles the library with Debian's Rust"]
+#[ignore = "debian: compiles the library with Debian's Rust"]
 fn with_debians_rust_cells_interrupts_crashes_and_chapters_work() {
     let debian = Other::new("PILLARS_DEBIAN_RUST", "");
     debian.shows_the_same("debian", std::env::consts::ARCH);
-    debian.passes(jupyter("python").arg(file("tests/clients/test_endings.py")));
-    let kernel = file("tests/clients/test_kernel.py");
-    debian.passes(jupyter("python").arg(kernel).args(["-k", "crates_can_be_added", "-k", "crash"]));
+    debian.passes(&mut pytest("kernel/test_endings.py"));
+    debian.passes(pytest("kernel/test_kernel.py").args(["-k", "crates_can_be_added or crash"]));
     let chapters = ["01-queueing", "05-quorums", "06-cap"];
     debian.passes(
         pillars().arg("run").args(chapters.map(|it| file(&format!("notebooks/{it}.ipynb")))),
@@ -75,7 +74,7 @@ fn with_debians_rust_cells_interrupts_crashes_and_chapters_work() {
 }
 
 #[test]
-#[ignore = "compiles the library for Arm"]
+#[ignore = "arm: compiles the library for Arm"]
 fn on_arm_linux_cells_and_a_protocol_show_the_same() {
     let arm = Other::new("PILLARS_ARM_RUST", "qemu-aarch64 -L /usr/aarch64-linux-gnu");
     arm.shows_the_same("arm", "aarch64");

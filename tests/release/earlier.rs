@@ -1,6 +1,6 @@
 //! What earlier versions offered still works. Their files come from git's history.
 
-use crate::common::notebooks::notebook_of;
+use crate::common::notebooks::{notebook_of, read_notebook};
 use crate::common::{jupyter, pillars, scratch, shown};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -10,6 +10,7 @@ const FIRST: &str = "562a148";
 const SECOND: &str = "9d55347";
 const THIRD: &str = "963ef7fb";
 const FOURTH: &str = "b2494e70";
+const FIFTH: &str = "c259563b";
 
 /// Unpacks a commit into a folder of this name.
 fn files_of(commit: &str, name: &str) -> PathBuf {
@@ -51,16 +52,19 @@ fn notebooks_run(commit: &str) {
 }
 
 #[test]
+#[ignore = "releases: needs git's history"]
 fn the_notebooks_of_the_first_version_run() {
     notebooks_run(FIRST);
 }
 
 #[test]
+#[ignore = "releases: needs git's history"]
 fn the_notebooks_of_the_second_version_run() {
     notebooks_run(SECOND);
 }
 
 #[test]
+#[ignore = "releases: needs git's history"]
 fn the_notebooks_of_the_fourth_version_run() {
     let notebooks = files_of(FOURTH, "notebooks-fourth").join("notebooks");
     let mut all = files_in(&notebooks, "ipynb");
@@ -69,14 +73,18 @@ fn the_notebooks_of_the_fourth_version_run() {
     passes(pillars().arg("run").args(all));
 }
 
-/// Gives a notebook the current versions, which `check` compares too, and exempts the corrected results and the
-/// pictures that have been redrawn. Their claims must still hold.
-fn prepare_for_check(path: &Path) {
-    let read =
-        |path: &Path| -> Value { serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap() };
-    let current = read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/00-pillars.ipynb"));
-    let mut notebook = read(path);
+/// A notebook with the current versions, which `check` compares too.
+fn with_current_versions(path: &Path) -> Value {
+    let current =
+        read_notebook(&Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/00-pillars.ipynb"));
+    let mut notebook = read_notebook(path);
     notebook["metadata"]["pillars"] = current["metadata"]["pillars"].clone();
+    notebook
+}
+
+/// Exempts the corrected results and the pictures that have been redrawn. Their claims must still hold.
+fn prepare_for_check(path: &Path) {
+    let mut notebook = with_current_versions(path);
     let cells = notebook["cells"].as_array_mut().unwrap().iter_mut();
     let corrected = [
         // This fit pooled two backends of an idle system, and blamed a shared resource.
@@ -102,6 +110,7 @@ fn prepare_for_check(path: &Path) {
 
 /// The reports of the checkers have changed, so a notebook that shows one only has to pass its claims.
 #[test]
+#[ignore = "releases: needs git's history"]
 fn the_notebooks_of_the_third_version_pass_their_claims_and_give_their_saved_outputs() {
     let notebooks = files_of(THIRD, "notebooks-third").join("notebooks");
     let mut all = files_in(&notebooks, "ipynb");
@@ -119,12 +128,32 @@ fn the_notebooks_of_the_third_version_pass_their_claims_and_give_their_saved_out
 }
 
 #[test]
-fn the_project_and_an_assignment_of_the_third_version_are_graded() {
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/test_earlier_course.py");
-    passes(jupyter("python").arg(script).env("EARLIER", files_of(THIRD, "course-third")));
+#[ignore = "releases: needs git's history"]
+fn the_notebooks_of_the_fifth_version_give_their_saved_outputs() {
+    let notebooks = files_of(FIFTH, "notebooks-fifth").join("notebooks");
+    let mut all = files_in(&notebooks, "ipynb");
+    all.retain(|path| !path.starts_with(notebooks.join("exercises")));
+    let (chapters, others): (Vec<_>, Vec<_>) =
+        all.into_iter().partition(|path| path.parent() == Some(&notebooks));
+    assert!(chapters.len() > 40 && others.len() > 10, "{chapters:?} {others:?}");
+    for chapter in &chapters {
+        std::fs::write(chapter, with_current_versions(chapter).to_string()).unwrap();
+    }
+    passes(pillars().arg("check").args(chapters));
+    passes(pillars().arg("run").args(others));
 }
 
 #[test]
+#[ignore = "releases: needs git's history"]
+fn the_saved_edits_of_the_fifth_version_are_still_right() {
+    let chapter = files_of(FIFTH, "edits-fifth").join("notebooks/04b-system-models.ipynb");
+    std::fs::write(&chapter, with_current_versions(&chapter).to_string()).unwrap();
+    let said = passes(pillars().args(["check", "--edits"]).arg(chapter));
+    assert!(said.contains("04b-system-models.json: unchanged"), "{said}");
+}
+
+#[test]
+#[ignore = "releases: needs git's history"]
 fn the_examples_of_the_second_versions_guides_run() {
     let folder = files_of(SECOND, "guides");
     // This row shows the refusal of a closure in a variable, which is allowed now.
@@ -142,6 +171,7 @@ fn the_examples_of_the_second_versions_guides_run() {
 
 /// Each example in the documentation of the models and the library is a cell.
 #[test]
+#[ignore = "releases: needs git's history"]
 fn the_examples_of_the_second_versions_help_run() {
     let folder = files_of(SECOND, "examples");
     let sources = ["src/models", "src/pillars"].map(|it| files_in(&folder.join(it), "rs"));

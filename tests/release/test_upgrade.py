@@ -1,11 +1,24 @@
 """An installation of an earlier version is upgraded in place, and what its user has stored still opens."""
 
 import csv
+import hashlib
+import os
 import shutil
+from pathlib import Path
+from urllib.parse import parse_qs
 
 from user import CHAPTER, PATIENCE, PYTHON, RELEASE, ROOT, User
 
+STORED = ROOT / "tests/release/stored"
 CELL = 'print!("{}", 6 * 7);'
+
+
+def keep(folder, place):
+    """Copies a folder whole or not at all."""
+    if not place.exists():
+        partial = place.with_suffix(".partial")
+        shutil.rmtree(partial, ignore_errors=True)
+        shutil.copytree(folder, partial, symlinks=True).rename(place)
 
 
 class FromTheFirstVersion(User):
@@ -19,7 +32,23 @@ class FromTheFirstVersion(User):
         cls.clone = cls.home / "clone"
         cls.runs("git", "clone", "--quiet", ROOT, cls.clone)
         cls.runs("git", "checkout", "--quiet", cls.EARLIER, cwd=cls.clone)
-        cls.pip_install(f"{cls.clone}[coursework]")
+        cls.install_earlier()
+
+    @classmethod
+    def install_earlier(cls):
+        """Its wheel and its library are built once for each compiler."""
+        compiler = hashlib.sha256(cls.runs("rustc", "-vV", cwd=cls.clone).encode()).hexdigest()[:16]
+        kept = Path(os.environ.get("PILLARS_CI_CACHE", ROOT / "target"), f"release-{cls.EARLIER}-{compiler}")
+        cls.library, cls.kept_library = cls.home / ".local/share/pillars/library", kept / "library"
+        if not (kept / "wheel").exists():
+            cls.pip_install("pip")
+            cls.runs(cls.prefix / "bin/pip", "wheel", "--no-deps", "--wheel-dir=wheel", cls.clone)
+            keep(cls.home / "wheel", kept / "wheel")
+
+        (wheel,) = (kept / "wheel").iterdir()
+        cls.pip_install(f"{wheel}[coursework]")
+        if cls.kept_library.exists():
+            shutil.copytree(cls.kept_library, cls.library, symlinks=True)
 
     def nbgrader(self, *words):
         """In the activated environment, because nbgrader calls other programs of it."""
@@ -27,9 +56,10 @@ class FromTheFirstVersion(User):
         self.runs("env", path, "nbgrader", *words, cwd=self.home / "course")
 
     def test_notebooks_history_and_a_course_open(self):
-        # The first cell compiles the library.
+        # The first cell compiles the library, unless that was kept.
         with self.kernel() as client:
             self.assertEqual(self.printed(client, CELL), "42")
+        keep(self.library, self.kept_library)
         chapters = shutil.copytree(self.prefix / "share/pillars/source/notebooks", self.home / "pillars-chapters")
         saved = (chapters / CHAPTER).read_bytes()
         course = shutil.copytree(self.clone / "notebooks/exercises", self.home / "course")
@@ -87,3 +117,32 @@ class FromTheThirdVersion(FromTheFirstVersion):
         self.assertEqual((repository / "publish.py").read_bytes(), script)
         # The address that the earlier version gave to a copy of a chapter, which students may have bookmarked.
         self.assertIn("Reveal.initialize", (repository / "site/notebooks/01-queueing-2.slides.html").read_text())
+
+
+class FromTheFourthVersion(FromTheFirstVersion):
+    """The first with homework courses, decks, saved edits and links to runs."""
+
+    EARLIER = "c259563b"
+
+    def test_notebooks_history_and_a_course_open(self):
+        super().test_notebooks_history_and_a_course_open()
+        self.pip_install(*RELEASE, "pillars-kernel[book]")
+        activated = ["env", f"PATH={self.prefix}/bin:/usr/bin:/bin"]
+
+        homework = self.home / "homework"
+        shutil.unpack_archive(STORED / "homework.tar.xz", homework)
+        shutil.copytree(homework / "solutions/ada", homework / "submitted/ada")
+        shutil.copytree(homework / "handouts/bob", homework / "submitted/bob")
+        self.runs(*activated, "pillars", "homework", "grade", homework)
+        with (homework / "grades.csv").open(encoding="utf-8-sig") as grades:
+            scores = {row["student_id"]: float(row["score"]) for row in csv.DictReader(grades)}
+        self.assertGreater(scores["ada"], scores["bob"])
+
+        self.runs(*activated, "pillars", "book", "--no-guides", "--slides", "pillars-chapters/05-quorums.ipynb")
+        pages = self.home / "site/notebooks"
+        self.assertIn("Reveal.initialize", (pages / "05-quorums.slides.html").read_text())
+        self.assertIn(">Break it here<", (pages / "05-quorums.html").read_text())
+        # The part `releases` follows the link in a browser.
+        link = parse_qs((STORED / "link.txt").read_text().strip("#\n"))
+        for name in link["board"] + link["code"]:
+            self.assertIn(f"&quot;{name}&quot;", (pages / "05-quorums.html").read_text())

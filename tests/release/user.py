@@ -114,7 +114,7 @@ class User(unittest.TestCase):
             command = [pillars, "lab", "--no-browser", "--port=0"]
             lab = subprocess.Popen(command, cwd=self.home, env=self.env, stdout=said, stderr=said, process_group=0)
         self.addCleanup(lab.wait)
-        # With its process that compiles polars.
+        # With its process that compiles the library.
         self.addCleanup(lambda: lab.poll() is None and os.killpg(lab.pid, signal.SIGTERM))
         deadline = time.monotonic() + PATIENCE
         while not (found := re.search(r"(http://localhost:[1-9]\d*/)\S*\?token=(\w+)\n", log.read_text())):

@@ -70,7 +70,7 @@ fn no_crate_depends_on_one_it_must_not_know() {
 /// Lints and tests build the library with polars with its default feature, and the engine builds it without. If one
 /// dependency had other features in these two builds, polars would be compiled twice.
 #[test]
-#[ignore = "downloads polars"]
+#[ignore = "run: downloads polars"]
 fn polars_is_compiled_once() {
     let crates = |arguments: &[&str]| {
         let mut cargo = std::process::Command::new(env!("CARGO"));

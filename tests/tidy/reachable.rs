@@ -64,22 +64,20 @@ fn metadata() -> serde_json::Value {
 
 #[test]
 fn every_package_is_tested_by_default_or_by_the_check() {
-    let (metadata, check) = (metadata(), std::fs::read_to_string(root().join(".ci/full")).unwrap());
+    let (metadata, check) = (metadata(), table_of_jobs());
     let by_default = metadata["workspace_default_members"].as_array().unwrap();
     for package in metadata["packages"].as_array().unwrap() {
         let name = package["name"].as_str().unwrap();
-        let tests_it = |line: &str| line.contains("cargo test") && line.contains(name);
+        let tests_it = |line: &str| line.contains(&format!("--package {name}"));
         assert!(by_default.contains(&package["id"]) || check.lines().any(tests_it), "{name}");
     }
 }
 
 #[test]
 fn every_test_program_is_run_by_default_or_by_a_check() {
-    let read = |name: &str| std::fs::read_to_string(root().join(name)).unwrap();
-    let (metadata, checks) = (metadata(), read(".ci/steps") + &read(".ci/full"));
-    let lists = checks.split("--test").skip(1).filter_map(|rest| rest[1..].split(' ').next());
+    let (metadata, jobs) = (metadata(), table_of_jobs());
     let named: BTreeSet<&str> =
-        lists.flat_map(|it| it.split(|c: char| !c.is_alphabetic())).collect();
+        jobs.split("--test ").filter_map(|rest| rest.split_whitespace().next()).collect();
     let packages = metadata["packages"].as_array().unwrap().iter();
     let targets = packages.flat_map(|package| package["targets"].as_array().unwrap());
     for target in targets.filter(|it| it["kind"][0] == "test" && it["test"] == false) {
@@ -87,17 +85,28 @@ fn every_test_program_is_run_by_default_or_by_a_check() {
     }
 }
 
+/// The command of each job that runs tests. The table itself refuses a Python file that no job runs.
+fn table_of_jobs() -> String {
+    let script = "import table; [print(job.command) for job in table.jobs(None) if job.part]";
+    let ran = std::process::Command::new("python3")
+        .args(["-c", script])
+        .current_dir(root().join(".ci/jobs"))
+        .output()
+        .unwrap();
+    assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
+    String::from_utf8(ran.stdout).unwrap()
+}
+
 #[test]
-fn every_python_test_is_started_by_a_rust_test() {
-    let tests = sources("tests").into_iter().filter(|(file, _)| !file.starts_with("tests/tidy"));
-    let rust: String = tests.map(|(_, text)| text).collect();
-    for entry in std::fs::read_dir(root().join("tests/clients")).unwrap() {
-        let path = entry.unwrap().path();
-        let name = path.file_name().unwrap().to_str().unwrap();
-        if name.starts_with("test_") {
-            assert!(rust.contains(&format!("{name}\"")), "no test starts {name}");
-            let text = std::fs::read_to_string(&path).unwrap();
-            assert!(text.contains("unittest.main("), "{name} does not run its tests");
-        }
+fn every_python_test_that_is_left_to_cargo_is_started_by_a_rust_test() {
+    let folder = root().join("tests/clients");
+    let rust = std::fs::read_to_string(folder.join("main.rs")).unwrap();
+    let entries =
+        |folder| std::fs::read_dir(folder).into_iter().flatten().map(|it| it.unwrap().path());
+    for file in entries(folder.clone()).flat_map(entries) {
+        let is_marked =
+            std::fs::read_to_string(&file).is_ok_and(|it| it.contains("pytest.mark.cargo"));
+        let name = file.strip_prefix(&folder).unwrap();
+        assert_eq!(rust.contains(&format!("{name:?}")), is_marked, "{name:?}");
     }
 }

@@ -293,14 +293,14 @@ fn edited_notebooks_print_what_rustc_prints_or_say_that_they_do_not() {
 }
 
 #[test]
-#[ignore = "edits notebooks for five minutes"]
+#[ignore = "other: edits notebooks for five minutes"]
 fn more_edited_notebooks_do_so() {
     let _turn = set_up("");
     check(&seeds(4..40));
 }
 
 #[test]
-#[ignore = "needs valgrind"]
+#[ignore = "valgrind: needs valgrind"]
 fn edited_notebooks_touch_no_freed_memory() {
     let _turn = set_up_valgrind();
     check(&seeds(0..6));

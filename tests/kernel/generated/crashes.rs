@@ -153,14 +153,14 @@ fn a_recovery_does_no_harm() {
 }
 
 #[test]
-#[ignore = "takes minutes"]
+#[ignore = "other: takes minutes"]
 fn more_recoveries_do_no_harm() {
     let _turn = set_up("");
     check_sessions(8..80);
 }
 
 #[test]
-#[ignore = "needs valgrind"]
+#[ignore = "valgrind: needs valgrind"]
 fn a_recovery_touches_no_freed_memory() {
     let _turn = set_up_valgrind();
     check_sessions(0..6);

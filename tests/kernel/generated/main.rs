@@ -225,13 +225,13 @@ fn valid_sessions_print_what_rustc_prints() {
 }
 
 #[test]
-#[ignore = "takes minutes"]
+#[ignore = "other: takes minutes"]
 fn only_the_listed_sessions_differ_from_rustc() {
     check_valid(ALL);
 }
 
 #[test]
-#[ignore = "needs valgrind"]
+#[ignore = "valgrind: needs valgrind"]
 fn arbitrary_sessions_touch_no_freed_memory() {
     let _turn = set_up_valgrind();
     let seeds = seeds(0..6);
@@ -239,7 +239,7 @@ fn arbitrary_sessions_touch_no_freed_memory() {
 }
 
 #[test]
-#[ignore = "needs valgrind"]
+#[ignore = "valgrind: needs valgrind"]
 fn valgrind_notices_a_use_after_free() {
     let _turn = set_up_valgrind();
     let mut notebook = Notebook::new();

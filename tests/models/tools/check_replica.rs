@@ -121,7 +121,7 @@ fn each_mistake_is_found() {
 }
 
 #[test]
-#[ignore = "measures how reliable and how fast the check is"]
+#[ignore = "thorough: measures how reliable and how fast the check is"]
 fn each_mistake_is_found_by_nine_of_ten_seeds() {
     let all = found(1..=10);
     for (name, count, longest) in &all {
@@ -162,7 +162,7 @@ fn a_sound_replica_passes() {
 }
 
 #[test]
-#[ignore = "makes 12,000 runs of each replica"]
+#[ignore = "thorough: makes 12,000 runs of each replica"]
 fn a_sound_replica_passes_ten_thousand_runs() {
     passes(10);
 }

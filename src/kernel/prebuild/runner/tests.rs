@@ -66,7 +66,7 @@ fn needs(file: &Path) -> (Vec<String>, Vec<String>) {
 }
 
 #[test]
-#[ignore = "needs the standard library for macOS"]
+#[ignore = "macos: needs the standard library for macOS"]
 fn on_macos_the_runner_finds_its_libraries_after_their_folder_is_renamed() {
     let rustc = std::env::var("PILLARS_MACOS_RUSTC").expect("`.ci/full macos` sets this variable");
     let folder = tempfile::tempdir().unwrap();

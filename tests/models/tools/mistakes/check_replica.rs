@@ -18,13 +18,13 @@ fn found<O: Service>(system: fn(Flaw) -> System<O>, flaw: Flaw) -> usize {
 }
 
 #[test]
-#[ignore = "fuzzes each protocol ten times"]
+#[ignore = "thorough: fuzzes each protocol ten times"]
 fn no_seed_finds_a_mistake_in_the_correct_protocols() {
     assert_eq!([found(raft::system, Flaw::None), found(paxos::system, Flaw::None)], [0, 0]);
 }
 
 #[test]
-#[ignore = "fuzzes each mistake ten times"]
+#[ignore = "thorough: fuzzes each mistake ten times"]
 fn the_seen_mistakes_are_found() {
     let counts = [
         found(raft::system, Flaw::AcknowledgesBeforeSync),
@@ -43,7 +43,7 @@ fn the_seen_mistakes_are_found() {
 
 /// These mistakes were kept from the fuzzer's design until it was finished.
 #[test]
-#[ignore = "fuzzes each mistake ten times"]
+#[ignore = "thorough: fuzzes each mistake ten times"]
 fn the_unseen_mistakes_are_found() {
     let counts = [
         found(raft::system, Flaw::SnapshotInPlace),

@@ -73,7 +73,7 @@ cases! {
 }
 
 #[test]
-#[ignore = "needs spin and a C compiler"]
+#[ignore = "spin: needs spin and a C compiler"]
 fn spin_agrees() {
     let versions = [
         (system(2, Some(20.0)).without(FaultKind::Reordering), Verdict::Holds),

@@ -51,7 +51,7 @@ cases! {
 }
 
 #[test]
-#[ignore = "needs spin and a C compiler"]
+#[ignore = "spin: needs spin and a C compiler"]
 fn spin_agrees() {
     let versions = [
         (reliable(system(Forwards::Higher)), Verdict::Holds),

@@ -88,7 +88,7 @@ fn starvation_is_shown_as_a_stem_and_a_loop() {
 }
 
 #[test]
-#[ignore = "needs spin and a C compiler"]
+#[ignore = "spin: needs spin and a C compiler"]
 fn spin_agrees() {
     let versions = [(system(1.0, false), Verdict::Holds), (system(1.0, true), Verdict::NoProgress)];
     assert_agrees(include_str!("promela/lock_server.pml"), &versions);

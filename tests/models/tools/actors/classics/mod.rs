@@ -13,7 +13,7 @@ macro_rules! cases {
             }
 
             #[test]
-            #[ignore = "the default budget, with ten seeds or longer timers"]
+            #[ignore = "other: the default budget, with ten seeds or longer timers"]
             fn thoroughly() {
                 $check(Effort::Thorough, $($argument),*);
             }

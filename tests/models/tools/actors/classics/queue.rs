@@ -48,7 +48,7 @@ cases! {
 }
 
 #[test]
-#[ignore = "each undecided history uses up the checker's limit"]
+#[ignore = "other: each undecided history uses up the checker's limit"]
 fn a_history_that_is_too_hard_is_undecided_and_not_wrong() {
     let crowd = Scenario::nodes(1).clients(30).think(1.0).reads(0.3).until(200.0);
     let runs = system(false, Some(50)).simulate(&crowd, Trials::runs(2));
@@ -57,7 +57,7 @@ fn a_history_that_is_too_hard_is_undecided_and_not_wrong() {
 }
 
 #[test]
-#[ignore = "each undecided history uses up the checker's limit"]
+#[ignore = "other: each undecided history uses up the checker's limit"]
 fn a_fuzzer_that_decides_too_few_histories_is_in_doubt() {
     // The fuzzer has a client for each node, and they all call the server.
     let crowded = system(false, Some(50)).role("bystander", 40, |_| Server::default());

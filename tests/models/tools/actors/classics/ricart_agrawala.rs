@@ -91,7 +91,7 @@ cases! {
 }
 
 #[test]
-#[ignore = "needs spin and a C compiler"]
+#[ignore = "spin: needs spin and a C compiler"]
 fn spin_agrees() {
     let versions = [
         (system(1.0, Tie::LowerNumberWins), Verdict::Holds),

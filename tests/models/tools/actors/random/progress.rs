@@ -120,7 +120,7 @@ fn a_lack_of_progress_is_found_exactly_if_a_naive_search_finds_one() {
 }
 
 #[test]
-#[ignore = "more and larger systems"]
+#[ignore = "other: more and larger systems"]
 fn a_lack_of_progress_is_found_exactly_if_a_naive_search_finds_one_in_many_systems() {
     compare(300..2_000, 400);
 }

@@ -76,7 +76,7 @@ fn the_search_sees_the_views_that_a_naive_one_does() {
 }
 
 #[test]
-#[ignore = "more and larger systems"]
+#[ignore = "other: more and larger systems"]
 fn the_search_sees_the_views_that_a_naive_one_does_in_many_systems() {
     compare(150..1_000, 800);
 }

@@ -1,0 +1,197 @@
+"""All jobs of .ci/run, .ci/full and wheel/release. A test belongs to the part that its marker names."""
+
+import os
+import re
+import shlex
+import shutil
+import sys
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+from job import CORES, ROOT, Job
+
+FULL = (
+    "api book mistakes exercises grading hub slurm proxies stores valgrind spin polars debian arm macos "
+    "lectures other evcxr releases"
+)
+
+# For each script: the parts that it runs by default, and those that it runs only by name.
+SCRIPTS: dict[str, tuple[list[str], list[str]]] = {
+    ".ci/run": (["run"], []),
+    ".ci/full": (FULL.split(), ["thorough"]),
+    "wheel/release": (["wheels"], []),
+}
+PARTS = [part for usual, further in SCRIPTS.values() for part in usual + further]
+
+# Tests in a browser are skipped where there is none, but not where one is named.
+BROWSERS = filter(shutil.which, ["chromium", "chromium-browser", "google-chrome"])
+BROWSER = os.environ.get("PILLARS_BROWSER") or next(BROWSERS, "chromium")
+
+KERNEL = ("kernel", "clients")
+TEST = "cargo test --locked --no-fail-fast"
+ALL_TESTS = "--lib --bins --test '*'"
+POLARS = "--profile quick --package pillars-polars"
+EVCXR = "--package pillars-cli --package pillars-evcxr --features evcxr"
+
+PREPARATIONS = [
+    Job("kernel", None, f"{TEST} --no-run {ALL_TESTS}; install_kernel --no-polars; save_crates debug", cores=CORES),
+    Job("clients", None, 'python3 tests/clients/environment.py "$PILLARS_TEST_CLIENTS"'),
+    Job("browser", None, 'provide "$PILLARS_BROWSER"', tools=(BROWSER,)),
+    Job("crates of polars", None, f"clippy --all-targets {POLARS}; save_crates quick"),
+    Job("polars", None, "install_kernel --wait", ("kernel", "crates of polars")),
+    Job("web", None, "web_rust; .ci/javascript/check; python3 -c 'import book.tools as it; it.install()'"),
+    Job("valgrind", None, "provide valgrind", tools=("valgrind",)),
+    Job("spin", None, "provide spin", tools=("spin",)),
+    Job("poppler", None, "provide pdftotext poppler-utils fonts-liberation", tools=("pdftotext",)),
+    Job("slurm", None, "provide sbatch slurmctld slurmd slurm-client munge", tools=("sbatch",)),
+    Job("proxies", None, "provide nginx; provide haproxy", tools=("nginx", "haproxy")),
+    Job("memcached", None, "provide memcached", tools=("memcached",)),
+]
+
+ALWAYS = [
+    Job("rustfmt", "run", "cargo fmt --all --check"),
+    Job("ruff and mypy", "run", "python_lints"),
+    Job("eslint and tsc", "run", ".ci/javascript/check"),
+    Job("clippy", "run", f"clippy --tests --benches --examples {ALL_TESTS}", ("kernel",), cores=CORES),
+    Job("clippy with polars", "run", f"clippy --all-targets {POLARS}", ("crates of polars",)),
+    Job("cargo test", "run", TEST, KERNEL, cores=CORES),
+]
+
+COMMANDS = [
+    Job("markers", "run", f"marked audit {ALL_TESTS}; pytest tests/clients --collect-only -q", KERNEL, reads=()),
+    Job("rustdoc", "api", "RUSTDOCFLAGS='--deny warnings' cargo doc --locked --no-deps", reads=()),
+    Job("old programs", "api", "python3 tests/api/check.py", reads=()),
+    Job("host programs", "api", f"{TEST} --package pillars-course --no-default-features --test library", cores=CORES),
+    Job("pillars-polars", "polars", f"{TEST} {POLARS}", ("polars",), cores=CORES),
+    Job(
+        "evcxr",
+        "evcxr",
+        f"clippy --all-targets {EVCXR}; {TEST} {EVCXR} --lib --test differential -- --include-ignored",
+        KERNEL,
+        is_alone=True,
+    ),
+    Job("labs with ten seeds", "thorough", f"LAB_SEEDS=10 {TEST} --test labs -- --ignored", KERNEL, cores=CORES),
+    Job("wheels", "wheels", "web_rust; python3 wheel/complete.py", cores=CORES, makes="target/complete"),
+]
+
+# The test programs that `cargo test` leaves to .ci/run.
+PROGRAMS = ["differential", "sessions", "models", "generated", "edited", "labs", "daily", "judge", "outlines"]
+
+# The parts of each program's ignored tests. Those of the pillars are statistical, and need no marker.
+PILLARS = ["control", "intelligence", "state", "truth", "work"]
+IGNORED = dict.fromkeys(PILLARS, "run") | {
+    "edited": "other valgrind",
+    "generated": "other valgrind",
+    "labs": "exercises mistakes other",
+    "models": "other spin thorough",
+    "notebooks": "run exercises mistakes",
+    "pillars_prebuild": "macos",
+    "platforms": "arm debian",
+    "prebuilt": "polars",
+    "release": "releases thorough",
+    "tidy": "run",
+}
+
+# What the tests of a part, or of a file or a folder, need beside the kernel.
+NEEDS = {
+    "browser": ("browser",),
+    "lectures": ("poppler",),
+    "polars": ("polars",),
+    "proxies": ("proxies",),
+    "publishing": ("browser",),
+    "release": ("polars",),
+    "slurm": ("slurm",),
+    "spin": ("spin",),
+    "stores": ("memcached",),
+    "thorough": ("polars",),
+    "valgrind": ("valgrind",),
+    "test_book": ("web",),
+    "test_book_touch": ("web",),
+    "test_frames": ("polars",),
+    "test_stored": ("web",),
+    "12b-real-systems": ("polars",),
+}
+
+# What stands before the command of each test of a part or a file.
+PREFIXES = {
+    "arm": "arm_rust; ",
+    "debian": "debian_rust; ",
+    "hub": "with_own_mounts ",
+    "macos": "macos_rust; ",
+    "stores": "with_stores ",
+    "test_book_touch": "web_rust; ",
+    "test_stored": "web_rust; ",
+}
+ALONE = {"arm", "debian", "hub", "proxies", "slurm", "stores", "test_polars_build", "test_wheel"}
+
+# The programs and files that are known to read no other chapters and guides than these.
+READS: dict[str, tuple[str, ...]] = {
+    **dict.fromkeys([*PILLARS, "edited", "generated", "judge", "labs", "outlines", "sessions"], ()),
+    **dict.fromkeys(["test_comms", "test_completion", "test_display", "test_frames", "test_homework", "test_jobs"], ()),
+    **dict.fromkeys(
+        ["test_interrupted_memory", "test_parameters", "test_servers", "test_services", "test_session"], ()
+    ),
+    **dict.fromkeys(["test_browser", "test_notebook", "test_queue_picture", "test_run_picture"], ("notebooks/01b-*",)),
+    "daily": ("notebooks/00-*",),
+    "differential": ("docs/reference.md", "docs/rust.md"),
+    "models": ("notebooks/08d-*",),
+    "release": ("notebooks/00-*",),
+    "test_first_start": ("notebooks/0[01]-*",),
+    "test_guide": ("docs/students.md",),
+    "test_nbconvert": ("notebooks/01-*",),
+    "test_widgets": (),
+}
+
+
+def jobs(tests_of_wheels: str | None) -> list[Job]:
+    always = [replace(job, is_always_run=True) for job in ALWAYS]
+    files = [file for folder in ("api", "ci", "clients") for file in sorted(ROOT.glob(f"tests/{folder}/**/test_*.py"))]
+    python = [job for file in files for job in python_jobs(file.relative_to(ROOT))]
+    return [*PREPARATIONS, *always, *COMMANDS, *rust_jobs(), *python, *wheel_jobs(tests_of_wheels)]
+
+
+def test_job(subject: str, part: str, command: str, *groups: str) -> Job:
+    """The job with all that the tables say about a program or a file, its part and its other groups."""
+    keys = (subject, part, *groups)
+    needs = KERNEL + tuple(need for key in keys for need in NEEDS.get(key, ()))
+    command = "".join(PREFIXES.get(key, "") for key in keys) + command
+    name = subject if part == "run" else f"{subject} for {part}"
+    return Job(name, part, command, needs, READS.get(subject, ("*",)), is_alone=not ALONE.isdisjoint(keys))
+
+
+def rust_jobs() -> Iterator[Job]:
+    for program in PROGRAMS:
+        yield replace(test_job(program, "run", f"{TEST} --test {program}"), cores=CORES)
+    for program, parts in IGNORED.items():
+        target = f"--lib --package {program.replace('_', '-')}" if "_" in program else f"--test {program}"
+        for part in parts.split():
+            job = test_job(program, part, f"marked {part} {target}")
+            yield replace(job, name=f"slow {job.name}", cores=CORES)
+
+
+def python_jobs(file: Path) -> Iterator[Job]:
+    """One for each part that the file has a marker of. In the folder `chapters`, one for each chapter too."""
+    markers = re.findall(r"pytest\.mark\.(\w+)", (ROOT / file).read_text("utf-8"))
+    parts = [part for part in PARTS if part in markers]
+    if not parts and "cargo" not in markers:
+        sys.exit(f"no job runs {file}: mark its tests with a part, such as `pytestmark = pytest.mark.run`")
+
+    for part in parts:
+        command = f"pytest {file} -m {part}"
+        if file.parent.name != "chapters":
+            yield test_job(file.stem, part, command, file.parent.name)
+            continue
+        for chapter in sorted(it.stem for it in ROOT.glob("notebooks/*.ipynb")):
+            job = test_job(file.stem, part, f"{command} --chapter={shlex.quote(chapter)}", chapter)
+            yield replace(job, name=f"{job.name} {chapter}", reads=(f"notebooks/*{chapter}.*",))
+
+
+def wheel_jobs(words: str | None) -> Iterator[Job]:
+    """One for each file, or one for the tests that the words select."""
+    selections = {file.stem: str(file.relative_to(ROOT)) for file in sorted(ROOT.glob("tests/release/test_*.py"))}
+    if words:
+        selections = {f"tests with {words}": f"tests/release -k {shlex.quote(words)}"}
+    for name, tests in selections.items():
+        command = f"web_rust; target/release-tools/bin/python -m pytest {tests}"
+        yield Job(f"{name} for wheels", "wheels", command, ("wheels", "browser"), cores=CORES)

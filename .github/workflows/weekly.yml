@@ -1,0 +1,40 @@
+# Tries the versions that users get and that Pillars does not pin. It keeps no cache, so no stamp can hide a failure.
+name: weekly
+
+on:
+  schedule:
+    - cron: "43 3 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+env:
+  PILLARS_TEST_UNPINNED: 1
+
+jobs:
+  latest-jupyter:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v7
+      - run: .ci/run --fresh
+      - if: ${{ !cancelled() }}
+        run: sudo apt-get update && sudo apt-get install --yes poppler-utils fonts-liberation && .ci/full lectures
+  stable-rust:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - name: Put stable Rust before rustup's proxies, as a package manager would
+        run: |
+          rustup toolchain install stable
+          dirname "$(rustup which --toolchain stable rustc)" >> "$GITHUB_PATH"
+      - name: Install, which runs the self-test
+        run: PILLARS_QUICK=1 cargo run --locked -- install --wait
+      # Not `check`: each notebook records the version of its compiler.
+      - name: The chapters and their claims
+        run: PILLARS_QUICK=1 target/debug/pillars run notebooks/*.ipynb
+      - name: The assumptions of docs/rustc.md
+        if: ${{ !cancelled() }}
+        run: cargo test --locked --no-fail-fast --test={sessions,generated,edited,outlines,prebuilt,labs}

@@ -1,0 +1,118 @@
+"""A reader follows each instruction to break an algorithm, sees what the text predicts, restores the line and reads on.
+
+An instruction is a paragraph that begins with **Break it.** The metadata of its cell has an edit for each, in their order;
+docs/lectures.md gives the form. Here an edit also has `shows`: for some of the cells that the reader runs, words that
+appear only after the edit.
+
+Then the reader runs the chapter twice more in the same kernel: with the extension, and with the ids of cells alone.
+"""
+
+import json
+import re
+from dataclasses import dataclass
+
+import nbformat
+import pytest
+from front_end import NOTEBOOKS, close_outline, outdated, outputs
+from jupyter_client.manager import start_new_kernel
+
+pytestmark = pytest.mark.exercises
+
+MARK = "**Break it.**"
+
+
+@dataclass
+class Instruction:
+    text: str
+    edited: str
+    old: str
+    new: str
+    shown: dict[str, str]
+
+
+def instructions(chapter):
+    for cell in nbformat.read(chapter, 4).cells:
+        for edit in cell.metadata.get("pillars", {}).get("edits", []) if cell.cell_type == "markdown" else []:
+            shown = {name: edit.shows.get(name, "") for name in edit.runs}
+            yield Instruction(cell.id, edit.cell, edit.old, edit.new, shown)
+
+
+def saved_text(cell):
+    return "".join(it.get("text", "") + it.get("data", {}).get("text/plain", "") for it in cell.outputs)
+
+
+def test_each_instruction_has_the_one_form_and_an_entry(chapter):
+    cells = nbformat.read(chapter, 4).cells
+    texts = [cell for cell in cells if cell.cell_type == "markdown"]
+    paragraphs = [(cell.id, it) for cell in texts for it in cell.source.split("\n\n")]
+    assert [it.text for it in instructions(chapter)] == [name for name, it in paragraphs if it.startswith(MARK)]
+    for name, paragraph in paragraphs:
+        if paragraph.startswith(MARK):
+            assert re.search(r"[Rr]estore[^.]*\brun\b", paragraph), name
+        else:
+            assert not re.search(r"Break it|(Delete|Remove) [^.]*\bline\b", paragraph), name
+
+    sources = {cell.id: cell.source for cell in cells}
+    for it in instructions(chapter):
+        assert sources[it.edited].count(it.old) == 1, it
+        assert any(it.shown.values()), f"{it} predicts nothing"
+
+
+def test_the_record_of_a_board_is_a_run():
+    edits = [it for file in NOTEBOOKS.glob("broken/*.json") for it in json.loads(file.read_text())["edits"]]
+    records = [it for it in edits if it["old"] == ".play();"]
+    assert ["data-film" in str(it["cells"]) for it in records] == [True] * 7
+
+
+@pytest.fixture
+def client():
+    manager, client = start_new_kernel(kernel_name="pillars", cwd=NOTEBOOKS)
+    yield client
+    client.stop_channels()
+    manager.shutdown_kernel()
+
+
+def test_the_predictions_show_and_later_runs_give_what_is_saved(chapter, client):
+    cells = {cell.id: cell for cell in nbformat.read(chapter, 4).cells}
+    assert outdated(client, code(cells.values())) == []
+
+    order, read = list(cells), 0
+    for it in instructions(chapter):
+        end = 1 + max(order.index(name) for name in [it.text, it.edited, *it.shown])
+        run_unchanged(client, [cells[name] for name in order[read:end]])
+        read = max(read, end)
+        follow(client, it, cells)
+        # Restoring the line makes the results of the experiment stale, and the kernel says so.
+        outdated(client, code(cells.values()))
+        outputs(client, cells[it.edited])
+        run_unchanged(client, [cells[name] for name in it.shown])
+    run_unchanged(client, [cells[name] for name in order[read:]])
+
+    run_unchanged(client, cells.values())
+    assert outdated(client, code(cells.values())) == []
+
+    close_outline(client)
+    run_unchanged(client, cells.values())
+
+
+def code(cells):
+    return [cell for cell in cells if cell.cell_type == "code"]
+
+
+def follow(client, it, cells):
+    edited = nbformat.from_dict({**cells[it.edited], "source": cells[it.edited].source.replace(it.old, it.new)})
+    cells = cells | {it.edited: edited}
+    outdated(client, code(cells.values()))
+    for name, words in ({it.edited: ""} | it.shown).items():
+        shown = outputs(client, cells[name])
+        assert not re.search("CompileError|Crashed|Panic(?!: claim failed)", shown), f"{it.text}, {name}: {shown}"
+        assert words in shown, f"{it.text}, {name}"
+        assert not words or words not in saved_text(cells[name]), f"{name} always shows {words}"
+
+
+def run_unchanged(client, cells):
+    for cell in code(cells):
+        shown = outputs(client, cell)
+        assert not re.search("notice: |stale: |CompileError|Crashed|Panic", shown), f"{cell.id}: {shown}"
+        if "nbval-ignore-output" not in cell.metadata.get("tags", []):
+            assert shown == saved_text(cell), cell.id

@@ -1,0 +1,65 @@
+"""A lecturer's course and the students' notebooks from an earlier version, graded with this kernel."""
+
+import os
+import pathlib
+import shutil
+import sys
+import tempfile
+import unittest
+
+import pytest
+from nbgrader.api import Gradebook
+from programs import ROOT, files_of, pillars
+from test_nbgrader import WALLED, Course
+
+pytestmark = pytest.mark.releases
+
+
+class EarlierCourse(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.notebooks = (
+            files_of("963ef7fb", pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))) / "notebooks"
+        )
+        self.course = Course(pathlib.Path(folder.name), self.notebooks / "exercises")
+
+    def points(self, student, assignment):
+        grades = self.course.grades(student, assignment).values()
+        return sum(points for points, _ in grades), sum(most for _, most in grades)
+
+    def test_each_solved_step_gets_its_points_and_a_starter_does_not(self):
+        for number in range(1, 7):
+            assignment = f"store{number}"
+            self.course.does("generate_assignment", assignment)
+            steps = {"solved": self.notebooks / "store/solved", "idle": self.notebooks / "store"}
+            for student, folder in steps.items():
+                self.course.hands_in(student, assignment, self.course.notebook("release", assignment))
+                submitted = self.course.folder / "submitted" / student / assignment
+                (submitted / "solved").mkdir()
+                for step in (self.notebooks / "store/solved").glob(f"[1-{number}]-*.ipynb"):
+                    shutil.copy(step, submitted / "solved")
+                    shutil.copy(folder / step.name, submitted)
+            self.course.does("autograde", assignment)
+            with self.subTest(assignment):
+                self.assertEqual(self.points("solved", assignment), (10, 10))
+                self.assertLess(self.points("idle", assignment)[0], 10)
+
+    def test_the_assignment_on_consensus_gets_the_points_of_its_code(self):
+        self.course.does("generate_assignment", "consensus")
+        for student, kind in (("solved", "source"), ("idle", "release")):
+            self.course.hands_in(student, "consensus", self.course.notebook(kind, "consensus"))
+        self.course.does("autograde", "consensus")
+        self.assertEqual([self.points(it, "consensus")[0] for it in ("solved", "idle")], [7, 0])
+
+
+def test_a_stored_homework_course_is_graded(tmp_path):
+    shutil.unpack_archive(ROOT / "tests/release/stored/homework.tar.xz", tmp_path)
+    shutil.copytree(tmp_path / "solutions/ada", tmp_path / "submitted/ada")
+    shutil.copytree(tmp_path / "handouts/bob", tmp_path / "submitted/bob")
+    path = os.pathsep.join([os.path.dirname(sys.executable), os.environ["PATH"]])
+    pillars("homework", "grade", tmp_path, PATH=path, PILLARS_NO_WALLS=str(int(not WALLED)))
+
+    with Gradebook(f"sqlite:///{tmp_path}/gradebook.db") as book:
+        ada, bob = (book.find_submission("hw-quorums", student) for student in ("ada", "bob"))
+        assert ada.code_score == ada.max_code_score > bob.code_score == 0

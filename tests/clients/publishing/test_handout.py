@@ -1,0 +1,70 @@
+"""The handout as poppler reads it, and the same content in LaTeX."""
+
+import base64
+import subprocess
+
+import pytest
+from nbformat.v4 import new_markdown_cell, new_notebook, new_output
+from test_slides import Exporting, code, stepper
+
+pytestmark = pytest.mark.lectures
+
+
+def drawing(words):
+    size = 'width="400" height="380" xmlns="http://www.w3.org/2000/svg"'
+    return f'<svg {size}><text x="10" y="30">{words}</text></svg>'
+
+
+def fold(summary, content):
+    return f"<details><summary>{summary}</summary>\n\n{content}\n\n</details>"
+
+
+def poppler(*command):
+    return subprocess.run(command, check=True, capture_output=True, text=True).stdout
+
+
+class Handout(Exporting):
+    def lecture(self):
+        (self.folder / "my drawing.svg").write_text(drawing("Linked"))
+        pasted = {"a.svg": {"image/svg+xml": base64.b64encode(drawing("Pasted").encode()).decode()}}
+        cells = [
+            new_markdown_cell("# A lecture\n\nThe load is $\\rho$. ![A link](my%20drawing.svg)"),
+            new_markdown_cell("![A paste](attachment:a.svg)", attachments=pasted),
+            code(
+                "plumbing();", "hide-input", stepper(), new_output("display_data", {"image/svg+xml": drawing("Drawn")})
+            ),
+            code("lesson();", "algorithm"),
+            new_markdown_cell(f"**P1. Waits.** Asked.\n{fold('Hint', 'Nudged.')}\n{fold('A solution', 'Solved.')}"),
+            code("worked();", "solution"),
+            new_markdown_cell(f"**P2. Loads.** Last. {fold('Hint', 'Pushed.')} {fold('Why?', 'Because.')}"),
+            new_markdown_cell(f"**P3.** <details>Solved.</details> {fold('Hint and solution', 'Solved.')}"),
+        ]
+        return new_notebook(cells=cells)
+
+    def test_folded_code_is_left_out_and_solutions_come_last(self):
+        pdf = self.exported(self.lecture(), "all.pdf")
+        *pages, last, _ = poppler("pdftotext", pdf, "-").split("\f")
+        text = " ".join(pages)
+        self.assertRegex(text, r"(?s)Linked.*Pasted.*Drawn.*lesson.*Asked.*Last. Why\?.*Hints\s+P1. Waits\s+Nudged")
+        self.assertNotRegex(text, "plumbing|Solved|worked|Because")
+        self.assertRegex(last, r"(?s)\ASolutions\s+P1. Waits\s+Solved.*worked.*P2. Loads\s+Because")
+        self.assertRegex(poppler("pdfinfo", pdf), r"(?s)Title: +A lecture\n.*Tagged: +yes")
+        self.assertRegex(poppler("pdfinfo", "-struct", pdf), r"(?s)H1.*Figure")
+
+    def test_solutions_can_be_omitted(self):
+        option = "--Handout.solutions=omit"
+        printed = poppler("pdftotext", self.exported(self.lecture(), "bare.pdf", option), "-")
+        article = self.exported(self.lecture(), "bare.tex", "--to=latex", option).read_text()
+        for text in (printed, article.partition("\\begin{document}")[2]):
+            self.assertRegex(text, "(?s)lesson.*Last.*Nudged.*Pushed")
+            self.assertNotRegex(text, r"plumbing|Solutions|Solved|worked|Because|\.svg")
+
+    def test_a_figure_is_on_the_page_of_its_text(self):
+        cells = []
+        for number in range(8):
+            cells.append(new_markdown_cell("A line.\n\n" * 3 * number + f"Before{number}."))
+            figure = new_output("display_data", {"image/svg+xml": drawing(f"Inside{number}")})
+            cells.append(code("draw();", "hide-input", figure))
+        pages = poppler("pdftotext", self.exported(new_notebook(cells=cells), "figures.pdf"), "-").split("\f")
+        for number in range(8):
+            self.assertTrue(any(f"Before{number}" in page and f"Inside{number}" in page for page in pages), number)

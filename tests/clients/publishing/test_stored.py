@@ -1,0 +1,52 @@
+"""The decks, saved edits and links to runs of c259563b, in today's slides and book."""
+
+import sys
+from urllib.parse import parse_qs
+
+import pytest
+from playwright.sync_api import expect
+from programs import ROOT, files_of, passes
+from test_book import Reader
+from test_book_touch import Board
+
+pytestmark = pytest.mark.releases
+
+EARLIER = "c259563b"
+LINK = (ROOT / "tests/release/stored/link.txt").read_text().strip()
+LIST_SLIDES = """import sys, nbformat
+from pillars_kernel.lectures.deck import Deck
+for file in sys.argv[1:]:
+    deck = Deck(nbformat.read(file, 4).cells, "name")
+    for slide in deck.slides:
+        print(deck.warnings, slide.title, [(it.source, len(it.get("outputs", []))) for it in slide.cells])
+"""
+
+
+def test_each_deck_has_the_slides_that_it_had(tmp_path):
+    earlier = files_of(EARLIER, tmp_path)
+    command = [sys.executable, "-c", LIST_SLIDES, *sorted(earlier.glob("notebooks/*.ipynb"))]
+    then, now = (passes(*command, cwd=version / "wheel").splitlines() for version in (earlier, ROOT))
+    assert len(then) > 500
+    assert now == then
+
+
+class ChapterOfThatVersion(Reader):
+    @classmethod
+    def arguments(cls):
+        return ["--no-guides", files_of(EARLIER, cls.folder) / "notebooks/05-quorums.ipynb"]
+
+    def test_the_link_replays_its_run(self):
+        board = Board(self.open(f"notebooks/05-quorums.html{LINK}"), "board-stale")
+        expect(board.verdict).to_contain_text("is reached")
+        self.assertEqual(board.steps(), parse_qs(LINK[1:])["run"][0].splitlines())
+
+    def test_a_saved_edit_has_its_switch(self):
+        page = self.open("notebooks/05-quorums.html")
+        page.get_by_role("link", name="Break it here").first.click()
+        expect(page.locator(".book-broken")).to_be_visible()
+
+
+class TodaysChapter(ChapterOfThatVersion):
+    @classmethod
+    def arguments(cls):
+        return ["--no-guides", ROOT / "notebooks/05-quorums.ipynb"]
