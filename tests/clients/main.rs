@@ -6,7 +6,7 @@ mod common;
 
 mod course;
 
-use common::notebooks::notebook_of;
+use common::notebooks::{notebook_of, without_pngs};
 use common::{jupyter, pillars, pytest, scratch, shown};
 use std::path::Path;
 
@@ -25,16 +25,10 @@ fn the_chapters_on_queues_quorums_and_cap_give_the_same_bytes_again_also_on_one_
     let ran = run.env("RAYON_NUM_THREADS", "1").output().unwrap();
     assert!(ran.status.success(), "{}", shown(&ran));
     for name in names {
-        let [executed, committed] = [&out, &folder].map(|it| without_pngs(&it.join(name)));
+        let [executed, committed] = [&out, &folder]
+            .map(|it| without_pngs(&std::fs::read_to_string(it.join(name)).unwrap()));
         assert!(executed == committed, "{name} is not what it gives when run");
     }
-}
-
-/// A saved PNG may lack the palette of a new one. `pillars check` compares their pixels.
-fn without_pngs(notebook: &Path) -> Vec<String> {
-    let text = std::fs::read_to_string(notebook).unwrap();
-    let lines = text.split_inclusive('\n');
-    lines.map(|line| line.split("\"image/png\": \"").next().unwrap().to_owned()).collect()
 }
 
 #[test]

@@ -36,3 +36,9 @@ pub fn notebook_of(cells: &[&str]) -> String {
     })
     .to_string()
 }
+
+/// A saved PNG may lack the palette of a new one. `pillars check` compares their pixels.
+pub fn without_pngs(indented_json: &str) -> String {
+    let lines = indented_json.split_inclusive('\n');
+    lines.map(|line| line.split("\"image/png\": \"").next().unwrap()).collect()
+}

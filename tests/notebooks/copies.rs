@@ -1,6 +1,6 @@
 //! `pillars chapters`: copies for readers.
 
-use crate::common::notebooks::{chapters, read_notebook};
+use crate::common::notebooks::{chapters, read_notebook, without_pngs};
 use crate::common::{bare_pillars, scratch, shown};
 use serde_json::Value;
 use std::fs;
@@ -41,7 +41,9 @@ fn a_copy_gives_no_result_away_and_then_shows_what_the_original_shows() {
 
     let ran = bare_pillars().args(["run", "--in-place"]).arg(&copy).output().unwrap();
     assert!(ran.status.success(), "{}", shown(&ran));
-    assert!(of_code(&copy, "outputs") == of_code(original, "outputs"));
+    let outputs =
+        |notebook| without_pngs(&format!("{:#}", Value::from(of_code(notebook, "outputs"))));
+    assert!(outputs(&copy) == outputs(original));
 }
 
 #[test]

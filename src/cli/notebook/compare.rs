@@ -248,11 +248,13 @@ fn pixels(kept: &str, now: &str) -> Option<String> {
         let [was, is] = [kept.0, now.0].map(|(width, height)| format!("{width} x {height}"));
         return Some(format!("the size of the picture has changed from {was} to {is} pixels"));
     }
-    let pairs = kept.1.iter().zip(&now.1);
+    // Most stretches are equal, which is much quicker to see than that each pixel is close.
+    let stretches = kept.1.chunks(32).zip(now.1.chunks(32)).filter(|(one, other)| one != other);
+    let pairs = stretches.flat_map(|(one, other)| one.iter().zip(other));
     let apart = |(one, other): &(&Colour, &Colour)| {
         one.iter().zip(*other).any(|(one, other)| one.abs_diff(*other) > SHADE)
     };
-    let (all, others) = (pairs.len(), pairs.filter(apart).count());
+    let (all, others) = (kept.1.len(), pairs.filter(apart).count());
     (others * PIXELS > all)
         .then(|| format!("{others} of {all} pixels of the picture have changed colour"))
 }
@@ -283,12 +285,13 @@ fn colours(mut decoder: png::Decoder<Cursor<Vec<u8>>>) -> Option<Vec<Colour>> {
     let mut reader = decoder.read_info().ok()?;
     let mut samples = vec![0; reader.output_buffer_size()?];
     let info = reader.next_frame(&mut samples).ok()?;
-    let colour = |samples: &[u8]| match *samples {
-        [grey, opaque] => Some([grey, grey, grey, opaque]),
-        [red, green, blue, opaque] => Some([red, green, blue, opaque]),
+    let samples = &samples[..info.buffer_size()];
+    let of_grey = |&[grey, opaque]: &[u8; 2]| [grey, grey, grey, opaque];
+    match info.color_type {
+        png::ColorType::Rgba => Some(samples.as_chunks().0.to_vec()),
+        png::ColorType::GrayscaleAlpha => Some(samples.as_chunks().0.iter().map(of_grey).collect()),
         _ => None,
-    };
-    samples[..info.buffer_size()].chunks(info.color_type.samples()).map(colour).collect()
+    }
 }
 
 #[cfg(test)]

@@ -264,6 +264,13 @@ class Notebook(Lab):
         self.page.goto(f"{self.address}notebooks/{name}?token={self.token}")
         self.cells = self.page.locator(".jp-Notebook .jp-CodeCell")
 
+    def test_the_name_of_a_promise_does_not_become_a_formula(self):
+        check = r'Rules::new(0, |_, _| ()).at_end(r"keep \(a\) small", |it| *it == 1).model_check()'
+        self.begin("names.ipynb", [check, r'println!("EVCXR_BEGIN_CONTENT text/html\n\\(b\\)\nEVCXR_END_CONTENT");'])
+        expect(self.cells.last.locator("mjx-container")).to_have_count(1)
+        expect(self.cells.first.locator(".jp-OutputArea")).to_contain_text(r"keep \(a\) small")
+        expect(self.cells.first.locator("mjx-container")).to_have_count(0)
+
     def test_notebook_7_has_the_marks_and_the_command(self):
         self.begin_in_notebook_7("seven.ipynb", ["let nodes = 3;", "nodes + 100"])
         expect(self.page.locator(".pillars-notebook")).to_have_count(1)

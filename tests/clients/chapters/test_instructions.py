@@ -92,6 +92,7 @@ def test_the_predictions_show_and_later_runs_give_what_is_saved(chapter, client)
     assert outdated(client, code(cells.values())) == []
 
     close_outline(client)
+    assert "the extension is not connected" in outputs(client, code(cells.values())[0])
     run_unchanged(client, cells.values())
 
 

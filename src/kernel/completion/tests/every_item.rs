@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The public modules that are meant only for the engine or for the library's other crates.
-const INTERNAL: &str = "aliases allocator cell checks deadline instances numbering roots runner scope sorting style warm watchdog";
+const INTERNAL: &str = "aliases allocator cell checks deadline instances numbering roots print_macros runner scope sorting style warm watchdog";
 
 /// A declaration that the scan has found.
 struct Scanned {
