@@ -233,7 +233,7 @@ let n = {{
         self.run_cell(f"struct Config {{ n: u32 }} fn begins() -> u32 {{ std::thread::spawn(|| {{ {wait} }}); 1 }}")
         self.run_cell("let config = Config { n: 1 };")
         # The second cannot be told from one that only uses the type, until the thread comes back with it.
-        for cell, told in [("begins();", "`config` was computed again"), ("let begun = begins();", "`config` was restored.*lost: `begun`")]:
+        for cell, told in [("begins();", "`config` was computed again"), ("let begun = begins();", "`config` was computed again.*lost: `begun`")]:
             with self.subTest(cell):
                 self.run_cell(cell)
                 time.sleep(1)
