@@ -140,9 +140,9 @@ class FromTheFourthVersion(FromTheFirstVersion):
 
         self.runs(*activated, "pillars", "book", "--no-guides", "--slides", "pillars-chapters/05-quorums.ipynb")
         pages = self.home / "site/notebooks"
-        self.assertIn("Reveal.initialize", (pages / "05-quorums.slides.html").read_text())
-        self.assertIn(">Break it here<", (pages / "05-quorums.html").read_text())
+        self.assertIn("Reveal.initialize", (pages / "05-quorums-2.slides.html").read_text())
+        self.assertIn(">Break it here<", (pages / "05-quorums-2.html").read_text())
         # The part `releases` follows the link in a browser.
         link = parse_qs((STORED / "link.txt").read_text().strip("#\n"))
         for name in link["board"] + link["code"]:
-            self.assertIn(f"&quot;{name}&quot;", (pages / "05-quorums.html").read_text())
+            self.assertIn(f"&quot;{name}&quot;", (pages / "05-quorums-2.html").read_text())

@@ -31,22 +31,27 @@ def test_each_deck_has_the_slides_that_it_had(tmp_path):
 
 
 class ChapterOfThatVersion(Reader):
+    # The address that a copy of a chapter gets.
+    PAGE = "notebooks/05-quorums-2.html"
+
     @classmethod
     def arguments(cls):
         return ["--no-guides", files_of(EARLIER, cls.folder) / "notebooks/05-quorums.ipynb"]
 
     def test_the_link_replays_its_run(self):
-        board = Board(self.open(f"notebooks/05-quorums.html{LINK}"), "board-stale")
+        board = Board(self.open(self.PAGE + LINK), "board-stale")
         expect(board.verdict).to_contain_text("is reached")
         self.assertEqual(board.steps(), parse_qs(LINK[1:])["run"][0].splitlines())
 
     def test_a_saved_edit_has_its_switch(self):
-        page = self.open("notebooks/05-quorums.html")
+        page = self.open(self.PAGE)
         page.get_by_role("link", name="Break it here").first.click()
         expect(page.locator(".book-broken")).to_be_visible()
 
 
 class TodaysChapter(ChapterOfThatVersion):
+    PAGE = "notebooks/05-quorums.html"
+
     @classmethod
     def arguments(cls):
         return ["--no-guides", ROOT / "notebooks/05-quorums.ipynb"]
