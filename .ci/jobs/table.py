@@ -38,8 +38,7 @@ PREPARATIONS = [
     Job("kernel", None, f"{TEST} --no-run {ALL_TESTS}; install_kernel --no-polars; save_crates debug", cores=CORES),
     Job("clients", None, 'python3 tests/clients/environment.py "$PILLARS_TEST_CLIENTS"'),
     Job("browser", None, 'provide "$PILLARS_BROWSER"', tools=(BROWSER,)),
-    Job("crates of polars", None, f"clippy --all-targets {POLARS}; save_crates quick"),
-    Job("polars", None, "install_kernel --wait", ("kernel", "crates of polars")),
+    Job("polars", None, "install_kernel --wait", ("kernel", "clippy with polars")),
     Job("web", None, "web_rust; .ci/javascript/check; python3 -c 'import book.tools as it; it.install()'"),
     Job("valgrind", None, "provide valgrind", tools=("valgrind",)),
     Job("spin", None, "provide spin", tools=("spin",)),
@@ -54,7 +53,7 @@ ALWAYS = [
     Job("ruff and mypy", "run", "python_lints"),
     Job("eslint and tsc", "run", ".ci/javascript/check"),
     Job("clippy", "run", f"clippy --tests --benches --examples {ALL_TESTS}", ("kernel",), cores=CORES),
-    Job("clippy with polars", "run", f"clippy --all-targets {POLARS}", ("crates of polars",)),
+    Job("clippy with polars", "run", f"clippy --all-targets {POLARS}; save_crates quick"),
     Job("cargo test", "run", TEST, KERNEL, cores=CORES),
 ]
 
