@@ -75,7 +75,8 @@ class Wheel(unittest.TestCase):
     @classmethod
     def runs(cls, *words, cwd=None):
         ran = subprocess.run([*map(str, words)], cwd=cwd or cls.folder, env=cls.env, capture_output=True, text=True, timeout=900)
-        assert ran.returncode == 0, ran.stdout + ran.stderr
+        if ran.returncode != 0:
+            raise AssertionError(ran.stdout + ran.stderr)
         return ran.stdout
 
     def test_jupyter_knows_the_kernel(self):
