@@ -3,4 +3,6 @@
 mod precision;
 mod said;
 
+mod calibration;
+mod doubts;
 mod tools;

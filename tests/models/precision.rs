@@ -41,6 +41,10 @@ pub trait Precision: Sized {
 
 impl Precision for Estimate {
     fn bounded(self, share: f64, floor: f64) -> Self {
+        // The bound on an event that no run saw is no noise. Such a result must be exact.
+        if [0.0, 1.0].contains(&self.mean) && self.half_width > floor {
+            return Self { half_width: 0.0, ..self };
+        }
         let bound = (share * self.mean.abs()).max(floor);
         assert!(self.half_width <= bound, "{self} is too noisy to be compared with theory");
         self

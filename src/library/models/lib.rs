@@ -58,11 +58,12 @@ pub mod tools {
     //! | [`fuzz`] | the fuzzer, which searches random runs of the cluster simulator for a failure |
     //! | [`model_check`] | the model checker, which searches all states of a small system |
     //! | [`verdict`] | the sign of a check: each promise is held, broken or not checked |
+    //! | [`doubt`] | the reasons why a result may be wrong |
     //! | [`theory`] | the reasons why a model has no closed form |
     //! | [`columns`], [`number`] | results in columns, and numbers as text |
     //! | [`interrupt`], [`progress`] | interrupting a long computation, and reporting its progress |
 
-    pub use pillars_core::{columns, interrupt, number, process, progress, sim, theory};
+    pub use pillars_core::{columns, doubt, interrupt, number, process, progress, sim, theory};
     pub use pillars_tools::{actor, cluster, consistency, fuzz, isolation, model_check, verdict};
 
     pub mod data {

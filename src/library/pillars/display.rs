@@ -4,6 +4,7 @@
 //! prints. A message is [`MARK`], a JSON object and a line feed. Outside a notebook (without
 //! `PILLARS_CELL` in the environment) the plain text is printed instead.
 
+pub(crate) mod doubts;
 pub(crate) mod motion;
 pub(crate) mod player;
 
@@ -69,6 +70,7 @@ impl Bundle {
     }
 
     fn media(&self) -> Media {
+        crate::tools::doubt::note_output(self.text("text/plain").unwrap_or_default());
         Media { data: self.data.clone(), metadata: self.metadata.clone() }
     }
 

@@ -153,6 +153,12 @@ impl Table {
         &self.notes
     }
 
+    /// Adds notes that stand below the table.
+    pub(crate) fn noted(mut self, notes: &[impl ToString]) -> Self {
+        self.notes.extend(notes.iter().map(ToString::to_string));
+        self
+    }
+
     /// Prints a note, and keeps it for the lines below the table.
     pub(crate) fn warn(mut self, note: String) -> Self {
         println!("{note}");

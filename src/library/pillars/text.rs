@@ -85,6 +85,17 @@ pub fn content(text: &str) -> String {
     })
 }
 
+/// A few numbers as a list, or many by their count and their ends.
+pub(crate) fn some_of(numbers: &[f64]) -> String {
+    let text = |number: &f64| pillars_models::tools::number::label(*number, 4);
+    match numbers {
+        [first, .., last] if numbers.len() > 5 => {
+            format!("{} to {} ({} points)", text(first), text(last), numbers.len())
+        }
+        _ => numbers.iter().map(text).collect::<Vec<_>>().join(", "),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     #[test]

@@ -25,3 +25,9 @@ pub const MARK: &str = "\u{1}\u{2}pillars ";
 
 /// A stack frame in a compiled cell: the path of the cell's dynamic library, and the offset in that library.
 pub type Call = (String, usize);
+
+/// The environment variable with which claims do not fail, but show their results as [`CLAIM`].
+pub const ALL_CLAIMS: &str = "PILLARS_ALL_CLAIMS";
+
+/// The media type of the result of a claim: its `sentence`, whether it `holds`, and what it has `found`.
+pub const CLAIM: &str = "application/vnd.pillars.claim+json";

@@ -157,7 +157,7 @@ fn who_knows_violates_nothing_and_who_forecasts_beats_who_reacts() {
         service.simulate(&trace, steps, train, &scaler, Trials::runs(20).seed(7))
     };
     let oracle = of(Autoscaler::oracle());
-    assert_eq!((oracle.violated.mean, oracle.violated.half_width), (0.0, 0.0));
+    assert_eq!(oracle.violated.mean, 0.0);
     let reactive = of(Autoscaler::utilization(0.85));
     let predictive = of(Autoscaler::predictive(Forecaster::holt_winters(96), 1.06));
     println!("oracle {oracle:?}\nreactive {reactive:?}\npredictive {predictive:?}");

@@ -67,6 +67,9 @@ impl Replica for Chain {
     }
 
     fn call(&mut self, request: Request, call: RegisterCall, out: &mut Outbox<Self>) {
+        if let RegisterCall::CompareAndSet(..) = call {
+            return out.refuse(request);
+        }
         if call == RegisterCall::Read && self.reads_anywhere {
             return out.reply(request, RegisterReply::Value(self.value));
         }

@@ -175,7 +175,6 @@ fn a_statistic_needs_a_known_name_and_observations() {
         asked("choose from \"early\", \"one\", \"stock\"", |it| _ = it.mean("server")),
         asked("\"server\" has no observations", |it| _ = it.wait("server")),
         asked("\"early\" has no observations", |it| _ = it.mean("early")),
-        asked("at least 1000 observations", |it| _ = it.quantile("one", 0.999)),
         asked("is a gauge", |it| _ = it.quantile("stock", 0.5)),
         asked("for the 99th percentile give 0.99", |it| _ = it.quantile("one", 99.0)),
     ]);

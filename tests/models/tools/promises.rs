@@ -100,6 +100,9 @@ impl Replica for Alone {
     type Message = ();
 
     fn call(&mut self, request: Request, call: RegisterCall, out: &mut Outbox<Self>) {
+        if let RegisterCall::CompareAndSet(..) = call {
+            return out.refuse(request);
+        }
         let RegisterCall::Write(value) = call else {
             return out.reply(request, RegisterReply::Value(self.value));
         };

@@ -348,6 +348,9 @@ impl Replica for Store {
     }
 
     fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Out) {
+        if let RegisterCall::CompareAndSet(..) = call.call {
+            return out.refuse(request);
+        }
         self.pending.insert(request, call);
         self.forward_request(request, call, out);
     }

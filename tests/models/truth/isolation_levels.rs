@@ -137,7 +137,7 @@ fn doctors_on_call_are_the_closed_form() {
 #[test]
 fn contention_makes_anomalies_and_aborts() {
     let survey = |level, objects| {
-        TransactionWorkload::new(8, 4, objects).aborts(0.0).simulate(level, Trials::runs(600))
+        TransactionWorkload::new(8, 4, objects).aborts(0.0).simulate(level, Trials::runs(2_000))
     };
     // Updates are lost by few among many.
     for (level, anomaly, objects) in [

@@ -255,7 +255,7 @@ pub fn simulate<L: Limiter + Clone + Sync>(
         ]
     });
     let of = |part: usize| Estimate::of(&runs.iter().map(|run| run[part]).collect::<Vec<_>>());
-    BucketSurvey { dropped: of(0), delay: of(1), excess: of(2) }
+    BucketSurvey { dropped: of(0).with_bound(trials.customers as f64), delay: of(1), excess: of(2) }
 }
 
 /// The largest number of events above `rate` (per second) times the length in any interval, for

@@ -184,7 +184,7 @@ impl HealthCheck {
             [flaps as f64 / all / self.period, out as f64 / all]
         });
         let of = |part: usize| Estimate::of(&runs.iter().map(|run| run[part]).collect::<Vec<_>>());
-        HealthSurvey { flaps: of(0), out: of(1) }
+        HealthSurvey { flaps: of(0), out: of(1).with_bound(trials.customers as f64) }
     }
 
     /// Measures the time from a crash to the decision to take the server out, in seconds, over

@@ -5,6 +5,7 @@ mod aliases;
 pub mod checks;
 pub mod columns;
 pub mod deadline;
+pub mod doubt;
 pub mod interrupt;
 pub mod latency;
 pub mod number;

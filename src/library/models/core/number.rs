@@ -49,10 +49,12 @@ pub fn common_places(values: &[f64], digits: usize) -> Option<usize> {
     let for_largest = needed_places(largest, digits);
     let wanted = for_largest.max(needed_places(smallest, digits.min(2)));
     let wanted = (wanted <= for_largest.clamp(6, 12)).then_some(wanted)?;
-    // In a column of shares, add decimal places so that 0.9999 is not rounded to 1.
-    let nines = sizes().filter(|size| largest <= 1.0 && is_below_one(*size)).fold(0.0, f64::max);
-    let reads_one = 1.0 - nines < 0.5 * 0.1f64.powi(wanted as i32);
-    Some(if reads_one { needed_places(1.0 - nines, 1) } else { wanted })
+    // In a column of shares, add decimal places so that 0.9999 is not rounded to 1, nor 99.99 to 100.
+    let whole = if largest <= 1.0 { 1.0 } else { 100.0 };
+    let nines =
+        sizes().filter(|size| largest <= whole && is_below_one(size / whole)).fold(0.0, f64::max);
+    let reads_whole = whole - nines < 0.500_001 * 0.1f64.powi(wanted as i32);
+    Some(if reads_whole { needed_places(whole - nines, 1) } else { wanted })
 }
 
 /// Returns whether a value is less than 1 by more than a rounding error.
@@ -70,6 +72,37 @@ pub fn short(value: f64, digits: usize) -> String {
     let (mantissa, exponent) = text.split_at(text.find('e').unwrap_or(text.len()));
     let mantissa = mantissa.trim_end_matches('0').trim_end_matches('.');
     format!("{mantissa}{exponent}")
+}
+
+/// As [`short`], but with further digits where a value would be rounded up to 1 or to 100: "99.97".
+pub fn label(value: f64, digits: usize) -> String {
+    let whole = match short(value, digits) {
+        text if text == "1" && is_below_one(value) => 1.0,
+        text if text == "100" && is_below_one(value / 100.0) => 100.0,
+        text => return text,
+    };
+    apart(value, whole - value, digits)
+}
+
+/// The significant digits, at least `least`, with which labels tell these values apart. Values that are
+/// within a hundredth of the range of all count as equal, unless they differ in their nines.
+pub fn digits_for(values: impl IntoIterator<Item = f64>, least: usize) -> usize {
+    let mut values: Vec<f64> = values.into_iter().filter(|value| value.is_finite()).collect();
+    crate::sorting::sort_numbers(&mut values);
+    let (Some(&low), Some(&high)) = (values.first(), values.last()) else { return least };
+    let whole = if high <= 1.0 { 1.0 } else { 100.0 };
+    let differ = |pair: &&[f64]| {
+        let gap = pair[1] - pair[0];
+        let in_nines = high <= whole && gap > (whole - pair[0]) / 10.0;
+        gap > 1e-9 * pair[1].abs() && (gap > (high - low) / 100.0 || in_nines)
+    };
+    let are_apart = |digits: &usize| {
+        values
+            .windows(2)
+            .filter(differ)
+            .all(|pair| label(pair[0], *digits) != label(pair[1], *digits))
+    };
+    (least..12).find(are_apart).unwrap_or(12)
 }
 
 /// As [`short`], but with enough digits to distinguish `value` from one that is `step` larger.

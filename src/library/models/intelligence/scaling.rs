@@ -303,7 +303,11 @@ impl Scaling {
             [run.violated, run.servers, changes]
         });
         let over = |part: usize| Estimate::of(&all.iter().map(|one| one[part]).collect::<Vec<_>>());
-        ScalingSurvey { violated: over(0), servers: over(1), changes: over(2) }
+        ScalingSurvey {
+            violated: over(0).with_bound((steps - train) as f64),
+            servers: over(1),
+            changes: over(2),
+        }
     }
 
     /// Compares autoscalers by cost and violations, with one row for each `scaler`: the mean number

@@ -6,6 +6,7 @@ use super::{PathSurvey, RequestPath, Watch};
 use crate::control::{Reading, Scaler};
 use pillars_core::checks::{positive, several};
 use pillars_core::columns::Columns;
+use pillars_core::sim::pooled;
 use pillars_core::sim::{Calendar, Estimate, Histogram, Rng, replicate};
 use std::collections::VecDeque;
 
@@ -85,15 +86,15 @@ impl RequestPath {
         };
         PathSurvey {
             latency: of(0),
-            p99: of(1),
-            late: of(2),
-            hits: of(3),
-            stale: of(4),
-            app_load: of(5),
-            database_load: of(6),
-            servers: of(7),
-            ejected: of(8),
-            wrongly: of(9),
+            p99: pooled::quantile(runs.iter().map(|run| &run.latencies), 0.99),
+            late: of(1).with_bound(runs[0].latencies.len() as f64),
+            hits: of(2),
+            stale: of(3).with_bound(runs[0].reads),
+            app_load: of(4),
+            database_load: of(5),
+            servers: of(6),
+            ejected: of(7),
+            wrongly: of(8),
             first,
         }
     }
@@ -172,7 +173,6 @@ impl RequestPath {
         Replication {
             measured: [
                 all.latency / all.requests as f64,
-                histogram.quantile(0.99),
                 part(all.late, all.requests),
                 part(all.hits, all.reads),
                 part(all.stale, all.reads),
@@ -182,13 +182,17 @@ impl RequestPath {
                 fleet.ejected as f64,
                 fleet.wrongly as f64,
             ],
+            latencies: histogram,
+            reads: all.reads as f64,
             rows: fleet.rows,
         }
     }
 }
 
 struct Replication {
-    measured: [f64; 10],
+    measured: [f64; 9],
+    latencies: Histogram,
+    reads: f64,
     rows: Rows,
 }
 

@@ -164,6 +164,13 @@ impl Arrivals {
         }
     }
 
+    /// The mean number of arrivals in one cycle of a schedule, unless its rate is constant.
+    pub(super) fn cycle(&self) -> Option<f64> {
+        let Kind::Scheduled(periods) = &self.0 else { return None };
+        let varies = periods.iter().any(|(rate, _)| *rate != periods[0].0);
+        varies.then(|| periods.iter().map(|(rate, duration)| rate * duration).sum())
+    }
+
     /// The periods before `end` in which a schedule has its highest rate. There are none if the rate
     /// is constant, or changes too often to be drawn.
     pub(super) fn rushes(&self, end: f64) -> Vec<(f64, f64)> {

@@ -171,9 +171,12 @@ impl Balancer {
     #[track_caller]
     pub fn simulate(&self, trials: Trials) -> Estimates {
         self.check("Balancer::simulate", trials.warmup + trials.customers);
-        Estimates::of(replicate(trials.replications, |replication| {
-            self.run(order(trials, replication), |_, _| ())
-        }))
+        Estimates::of(
+            &self.known(trials),
+            replicate(trials.replications, |replication| {
+                self.run(order(trials, replication), |_, _| ())
+            }),
+        )
     }
 
     /// Simulates as many replications as the requested precision needs, as
@@ -184,9 +187,14 @@ impl Balancer {
     #[track_caller]
     pub fn simulate_until(&self, relative: f64, most: usize, trials: Trials) -> Estimates {
         self.check("Balancer::simulate_until", trials.warmup + trials.customers);
-        Estimates::until("Balancer::simulate_until", relative, most, trials, |replication| {
-            self.run(order(trials, replication), |_, _| ())
-        })
+        Estimates::until(
+            "Balancer::simulate_until",
+            &self.known(trials),
+            relative,
+            most,
+            trials,
+            |replication| self.run(order(trials, replication), |_, _| ()),
+        )
     }
 
     /// Returns `trials` with a warm-up that is detected automatically, as [`Queue::settled`] does.

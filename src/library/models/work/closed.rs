@@ -38,6 +38,7 @@ pub fn mva(users: usize, demands: &[f64], think: f64) -> Flow<f64> {
     let (throughput, mut number) = solve(users, &stations);
     number.pop();
     Flow {
+        doubt: None,
         time_in_system: number.iter().sum::<f64>() / throughput,
         throughput,
         utilization: demands.iter().map(|demand| demand * throughput).collect(),

@@ -1,13 +1,18 @@
 //! The results of a simulated queue, with confidence intervals.
 
+use super::doubts::Known;
 use super::run::{Order, Run, ratio};
 use pillars_core::checks::{fraction, positive};
 use pillars_core::columns::Columns;
-use pillars_core::sim::{Estimate, Trials, mser5, replicate};
+use pillars_core::doubt::{Cause, Doubt, with_doubts};
+use pillars_core::sim::output::imprecise;
+use pillars_core::sim::pooled::{self, Observations};
+use pillars_core::sim::steady::{Totals, Trend};
+use pillars_core::sim::{Estimate, Histogram, Trials, mser5, replicate};
 
 /// The results of a simulated queue or load balancer, as means with confidence intervals over the
 /// replications. Names and units are those of [`Theory`](super::Theory), so that you can compare
-/// them.
+/// them. Quantiles are those of all replications together.
 #[derive(Clone, Debug)]
 pub struct Estimates {
     /// The mean waiting time of the customers that are served, Wq, in units of time. With retries
@@ -35,14 +40,19 @@ pub struct Estimates {
     /// mean number of copies per request.
     pub attempts: Estimate,
     runs: Vec<Run>,
+    doubt: Option<Doubt>,
+    may_wait: bool,
 }
 
 impl Estimates {
-    pub(super) fn of(runs: Vec<Run>) -> Self {
+    pub(super) fn of(known: &Known, runs: Vec<Run>) -> Self {
+        let doubt = known.doubt(&runs);
+        doubt.iter().for_each(Doubt::raise);
+
         let over = |measure: fn(&Run) -> f64| {
             Estimate::of(&runs.iter().map(measure).collect::<Vec<f64>>())
         };
-        Self {
+        let mut all = Self {
             wait: over(|run| ratio(run.wait_sum, run.served())),
             time_in_system: over(Run::time),
             queue_length: over(|run| run.waiting / run.span),
@@ -60,14 +70,55 @@ impl Estimates {
             abandoned: over(|run| ratio(run.abandoned as f64, run.customers())),
             attempts: over(|run| ratio(run.attempts as f64, run.customers())),
             runs,
+            doubt,
+            may_wait: known.may_wait,
+        };
+
+        // Only an event that can happen needs a bound.
+        let burst = all.burst();
+        if known.may_lose {
+            all.lost = all.share(burst, |run| (run.lost as f64, run.customers()));
         }
+        if known.may_abandon {
+            all.abandoned = all.share(burst, |run| (run.abandoned as f64, run.customers()));
+        }
+        if known.may_wait {
+            all.probability_of_waiting =
+                all.share(burst, |run| (run.waits.above(0.0), run.served()));
+        }
+        all
+    }
+
+    /// Why the means may be further off than their intervals say. A quantile can have a doubt of its own.
+    pub fn doubts(&self) -> &[Doubt] {
+        self.doubt.as_slice()
+    }
+
+    /// About how many customers meet a full system once it has filled: 1 / (1 − ρ) in M/M/c.
+    fn burst(&self) -> f64 {
+        let ahead = ratio(self.queue_length.mean, self.probability_of_waiting.mean);
+        (1.0 + ahead).max(1.0 / (1.0 - self.utilization.mean).abs())
+    }
+
+    /// The share of some events, given their number and that of all customers in each run.
+    fn share(&self, burst: f64, count: impl Fn(&Run) -> (f64, f64)) -> Estimate {
+        let parts: Vec<(f64, f64)> = self.runs.iter().map(count).collect();
+        let shares: Vec<f64> = parts.iter().map(|(part, all)| ratio(*part, *all)).collect();
+        Estimate::of(&shares).in_bursts(&parts, burst)
+    }
+
+    /// The runs, for a further estimate, which shares their doubt.
+    fn runs(&self) -> impl Iterator<Item = &Run> {
+        self.doubt.iter().for_each(Doubt::raise);
+        self.runs.iter()
     }
 
     /// Adds replications, doubling their number each time, until the confidence interval of the
-    /// mean time in the system is narrow enough or there are `most`.
+    /// mean time in the system is narrow enough, there are `most`, or more cannot help.
     #[track_caller]
     pub(super) fn until(
         place: &str,
+        known: &Known,
         relative: f64,
         most: usize,
         trials: Trials,
@@ -86,8 +137,13 @@ impl Estimates {
             runs.extend(replicate(target - done, |more| one(done as u64 + more)));
             let times: Vec<f64> = runs.iter().map(Run::time).collect();
             let time = Estimate::of(&times);
-            if time.half_width <= relative * time.mean.abs() || target == most {
-                return Self::of(runs);
+            let imprecise = imprecise(time, relative);
+            let is_hopeless = known.doubt(&runs).is_some_and(|it| it.cause == Cause::NoSteadyState);
+            if imprecise.is_none() || is_hopeless || target == most {
+                let mut all = Self::of(known, runs);
+                all.doubt = all.doubt.or(imprecise);
+                all.doubt.iter().for_each(Doubt::raise);
+                return all;
             }
             target = most.min(2 * target);
         }
@@ -95,7 +151,12 @@ impl Estimates {
 
     /// The share of the served customers (0 to 1) that waited longer than `t` units of time.
     pub fn wait_exceeds(&self, t: f64) -> Estimate {
-        self.over(|run| if run.waits.is_empty() { 0.0 } else { run.waits.exceeds(t) })
+        if !self.may_wait {
+            return self.over(|_| 0.0);
+        }
+        self.doubt.iter().for_each(Doubt::raise);
+        // A queue stays above a level for much longer than it stays full.
+        self.share(2.0 * self.burst().powi(2), |run| (run.waits.above(t.max(0.0)), run.served()))
     }
 
     /// The `p`-quantile of the waiting time, in units of time: use 0.99 for the 99th percentile.
@@ -105,7 +166,7 @@ impl Estimates {
     #[track_caller]
     pub fn wait_quantile(&self, p: f64) -> Estimate {
         fraction("Estimates::wait_quantile", p);
-        self.over(|run| run.waits.quantile(p))
+        self.quantile(|run| &run.waits, p)
     }
 
     /// The `p`-quantile of the time in the system, in units of time: use 0.99 for the 99th
@@ -116,7 +177,7 @@ impl Estimates {
     #[track_caller]
     pub fn time_quantile(&self, p: f64) -> Estimate {
         fraction("Estimates::time_quantile", p);
-        self.over(|run| run.times.quantile(p))
+        self.quantile(|run| &run.times, p)
     }
 
     /// The mean waiting time of one class of customers, in units of time, over the customers of all
@@ -137,7 +198,7 @@ impl Estimates {
              for number {class}"
         );
         let waits = |run: &Run| (run.classes[class].1, run.classes[class].0 as f64);
-        Estimate::of_parts(&self.runs.iter().map(waits).collect::<Vec<_>>())
+        Estimate::of_ratio(&self.runs().map(waits).collect::<Vec<_>>())
     }
 
     /// The share of a load balancer's customers (0 to 1) that were sent to this server.
@@ -195,8 +256,22 @@ impl Estimates {
             .numbers("±", &bars)
     }
 
+    fn quantile(&self, of: fn(&Run) -> &Histogram, p: f64) -> Estimate {
+        let runs = self.runs().map(of);
+        let (quantile, doubts) = with_doubts(|| pooled::quantile(runs, p));
+        // Runs that have not settled explain an uneven tail, and more of them would not help.
+        if !self
+            .doubts()
+            .iter()
+            .any(|it| matches!(it.cause, Cause::NoSteadyState | Cause::ShortRuns))
+        {
+            doubts.iter().for_each(Doubt::raise);
+        }
+        quantile
+    }
+
     fn over(&self, measure: impl Fn(&Run) -> f64) -> Estimate {
-        Estimate::of(&self.runs.iter().map(measure).collect::<Vec<f64>>())
+        Estimate::of(&self.runs().map(measure).collect::<Vec<f64>>())
     }
 }
 
@@ -225,7 +300,14 @@ pub(super) fn settled(
     if means.iter().all(|wait| *wait == 0.0) {
         return trials;
     }
-    trials.warmup(mser5(&means))
+    let warmup = mser5(&means);
+    let totals: Vec<Totals> = runs.iter().map(|waits| Totals::of(&waits[warmup..])).collect();
+    if Trend::of(&totals).has_memory {
+        let sentence = "The runs never settle, so no warm-up is long enough; make them ten times as long, and check \
+                        that the load allows a steady state.";
+        Doubt::new(Cause::ShortRuns, sentence).raise();
+    }
+    trials.warmup(warmup)
 }
 
 #[cfg(test)]
@@ -236,6 +318,7 @@ mod tests {
     fn a_run_without_customers_of_a_class_says_nothing_of_their_wait() {
         let run = |class| Run { servers: 1, span: 1.0, classes: vec![class], ..Run::default() };
         let runs = vec![run((0, 0.0)), run((2, 6.0)), run((1, 0.0))];
-        assert_eq!(Estimates::of(runs).wait_of_class(0).mean, 2.0);
+        let queue = crate::Queue::mm1(0.5, 1.0);
+        assert_eq!(Estimates::of(&queue.known(Trials::runs(2)), runs).wait_of_class(0).mean, 2.0);
     }
 }

@@ -6,6 +6,7 @@ use super::queue::Queue;
 use super::run::{Order, Outcome, Run, Visit};
 use super::tally::little;
 use pillars_core::sim::histogram::Recorder;
+use pillars_core::sim::steady::Totals;
 use pillars_core::sim::{Distribution, Exponential, Rng};
 
 /// A source of random times: a distribution that is known at compile time, or any other.
@@ -131,6 +132,8 @@ fn measure<A: Draw, S: Draw, F: Free>(customers: Customers<A, S>, free: F, order
     let mut batches = 0u32;
     let (mut waits, mut times) = (Recorder::new(), Recorder::new());
     let mut several = vec![(0.0, 0.0); BATCH];
+    let distance = (order.counted / 256).next_power_of_two().min(BATCH);
+    let (mut totals, mut served) = (Totals::every(distance), 0);
     in_batches(order.counted, |batch| {
         let several = &mut several[..batch];
         // The check is not free, so only some batches have it, and always the first.
@@ -143,12 +146,16 @@ fn measure<A: Draw, S: Draw, F: Free>(customers: Customers<A, S>, free: F, order
         }
         batches += 1;
         let least = line.customers.rounding * line.now;
-        for (wait, service) in several {
-            let wait = if *wait > least { *wait } else { 0.0 };
-            wait_sum += wait;
-            service_sum += *service;
-            waits.record(wait);
-            times.record(wait + *service);
+        for part in several.chunks(distance) {
+            for (wait, service) in part {
+                let wait = if *wait > least { *wait } else { 0.0 };
+                wait_sum += wait;
+                service_sum += *service;
+                waits.record(wait);
+                times.record(wait + *service);
+            }
+            served += part.len() as u64;
+            totals.note(served, wait_sum + service_sum);
         }
     });
     // Conservation of work: the work done is the initial backlog plus the arrivals minus the
@@ -161,6 +168,7 @@ fn measure<A: Draw, S: Draw, F: Free>(customers: Customers<A, S>, free: F, order
         service_sum,
         waits: waits.finish(),
         times: times.finish(),
+        totals,
         attempts: order.counted as u64,
         busy,
         // By Little's law (1961), which was just checked, the integral of the number waiting is the

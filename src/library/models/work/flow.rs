@@ -1,6 +1,7 @@
 //! The steady state of a queueing network, exact or simulated.
 
 use pillars_core::columns::Columns;
+use pillars_core::doubt::Doubt;
 use pillars_core::number::short;
 use pillars_core::sim::Estimate;
 
@@ -21,6 +22,7 @@ pub struct Flow<V> {
     /// The mean number of customers at each station, including those in service.
     pub number: Vec<V>,
     pub(super) names: Vec<String>,
+    pub(super) doubt: Option<Doubt>,
 }
 
 impl Flow<f64> {
@@ -43,6 +45,7 @@ impl Flow<Estimate> {
     /// One row for each station, with its utilisation, its mean number of customers, and the half
     /// widths of their confidence intervals.
     pub fn columns(&self) -> Columns {
+        self.doubt.iter().for_each(Doubt::raise);
         let caption =
             format!("time in system {}, throughput {}", self.time_in_system, self.throughput);
         let names: Vec<&str> = self.names.iter().map(String::as_str).collect();

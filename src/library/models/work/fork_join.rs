@@ -4,6 +4,8 @@ use super::run::{BATCH, Order};
 use super::tally::little;
 use super::theory::TheoryError;
 use pillars_core::checks::positive;
+use pillars_core::doubt::Doubt;
+use pillars_core::sim::steady::{Totals, open_queues};
 use pillars_core::sim::{Distribution, Estimate, Trials, replicate};
 
 /// A fork-join queue: each customer is split into one task for each server, and leaves when the
@@ -58,11 +60,11 @@ impl ForkJoin {
     /// Lindley's recursion at each server.
     pub fn simulate(&self, trials: Trials) -> Estimate {
         let Trials { replications, customers: counted, warmup, seed } = trials;
-        let means = replicate(replications, |replication| {
+        let runs = replicate(replications, |replication| {
             let order = Order { seed, replication, warmup, counted };
             let (mut arrivals, mut services) = (order.stream("arrivals"), order.stream("services"));
             let mut backlog = vec![0.0f64; self.servers];
-            let mut sum = 0.0;
+            let (mut sum, mut totals) = (0.0, Totals::default());
             // A second count, as a check: when each server finishes its work, and when customers
             // arrive and leave.
             let (mut now, mut done, mut area) = (0.0f64, vec![0.0f64; self.servers], 0.0);
@@ -82,12 +84,17 @@ impl ForkJoin {
                 }
                 if customer >= warmup {
                     sum += last;
+                    totals.note((customer - warmup + 1) as u64, sum);
                     area += joined - now;
                 }
             }
             little(sum, area, f64::EPSILON * counted as f64 * now);
-            sum / counted as f64
+            (sum / counted as f64, totals)
         });
+        let (means, totals): (Vec<f64>, Vec<Totals>) = runs.into_iter().unzip();
+        open_queues(self.rate * self.service.mean(), [&self.service], &totals)
+            .iter()
+            .for_each(Doubt::raise);
         Estimate::of(&means)
     }
 }

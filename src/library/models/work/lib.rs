@@ -8,6 +8,7 @@ pub mod backoff;
 pub mod balance;
 mod closed;
 pub mod discipline;
+mod doubts;
 mod endless;
 mod engine;
 pub mod estimates;

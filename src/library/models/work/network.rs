@@ -220,7 +220,14 @@ impl Network {
         }
         let throughput: f64 = arrivals.iter().sum();
         let time_in_system = number.iter().sum::<f64>() / throughput;
-        Ok(Flow { time_in_system, throughput, utilization, number, names: self.names() })
+        Ok(Flow {
+            time_in_system,
+            throughput,
+            utilization,
+            number,
+            names: self.names(),
+            doubt: None,
+        })
     }
 
     /// The total arrivals at each station per unit of time, from outside and from other stations.
@@ -256,6 +263,7 @@ impl Network {
             utilization: busy.collect(),
             number,
             names: self.names(),
+            doubt: None,
         })
     }
 

@@ -4,7 +4,9 @@ use super::flow::Flow;
 use super::network::{Load, Network, Station};
 use super::run::{BATCH, Order};
 use super::tally::little;
+use pillars_core::doubt::Doubt;
 use pillars_core::recording::{Change, Job, Witness};
+use pillars_core::sim::steady::{Totals, Trend, heavy_tail, open_queues};
 use pillars_core::sim::{Calendar, Estimate, Rng, Trials, replicate};
 use std::collections::VecDeque;
 
@@ -22,7 +24,10 @@ impl Network {
         assert!(counted >= 1, "Network::simulate: each replication needs at least 1 customer");
         self.check("Network::simulate");
         let run = |replication| self.run(Order { seed, replication, warmup, counted }, &mut ());
-        let runs = replicate(replications, run);
+        let (runs, totals): (Vec<_>, Vec<_>) = replicate(replications, run).into_iter().unzip();
+        let doubt = self.doubt(&totals, replications as f64 * counted as f64);
+        doubt.iter().for_each(Doubt::raise);
+
         let over =
             |of: &dyn Fn(&Flow<f64>) -> f64| Estimate::of(&runs.iter().map(of).collect::<Vec<_>>());
         let stations = 0..self.stations.len();
@@ -32,6 +37,7 @@ impl Network {
             utilization: stations.clone().map(|i| over(&|flow| flow.utilization[i])).collect(),
             number: stations.map(|i| over(&|flow| flow.number[i])).collect(),
             names: self.names(),
+            doubt,
         }
     }
 
@@ -46,8 +52,23 @@ impl Network {
         }
     }
 
+    /// Why runs with so many customers in all may not stand for the steady state.
+    fn doubt(&self, runs: &[Totals], customers: f64) -> Option<Doubt> {
+        let mut services = self.stations.iter().map(|station| &station.service);
+        if let Load::Closed(_) = self.load {
+            let heavy_tail = services.find_map(|times| heavy_tail(times, 1, customers));
+            return heavy_tail.or_else(|| Trend::of(runs).doubt());
+        }
+        let load = |(rate, station): (f64, &Station)| {
+            rate * station.service.mean() / station.servers as f64
+        };
+        let loads =
+            self.arrival_rates().unwrap_or_default().into_iter().zip(&self.stations).map(load);
+        open_queues(loads.fold(0.0, f64::max), services, runs)
+    }
+
     /// Runs one replication, and tells a witness what happens.
-    pub(super) fn run<T: Witness>(&self, order: Order, witness: &mut T) -> Flow<f64> {
+    pub(super) fn run<T: Witness>(&self, order: Order, witness: &mut T) -> (Flow<f64>, Totals) {
         let n = self.stations.len();
         let mut outside = order.stream("arrivals");
         let mut routes = order.stream("routes");
@@ -76,6 +97,7 @@ impl Network {
         let (mut last, mut stayed, mut gone, mut batch) = (0.0, 0.0, 0usize, 0);
         // The total time in the network of all customers that have left, including the warm-up.
         let mut spent = 0.0;
+        let mut totals = Totals::default();
         macro_rules! enters {
             ($station:expr, $number:expr, $since:expr, $now:expr) => {{
                 let at: usize = $station;
@@ -153,6 +175,7 @@ impl Network {
                 spent += now - since;
                 if gone > order.warmup {
                     stayed += now - since;
+                    totals.note((gone - order.warmup) as u64, stayed);
                 }
                 if gone == order.warmup {
                     opened = (now, areas.clone());
@@ -170,7 +193,7 @@ impl Network {
         let span = last - opened.0;
         let counted = (gone - order.warmup.min(gone)).max(1) as f64;
         let part = |i: usize, of: fn(&(f64, f64)) -> f64| (of(&areas[i]) - of(&opened.1[i])) / span;
-        Flow {
+        let flow = Flow {
             time_in_system: stayed / counted,
             throughput: counted / span,
             utilization: (0..n)
@@ -181,7 +204,9 @@ impl Network {
                 .collect(),
             number: (0..n).map(|i| part(i, |area| area.1)).collect(),
             names: self.names(),
-        }
+            doubt: None,
+        };
+        (flow, totals)
     }
 
     /// A random stream for each station, by its name, so that changing one station does not change

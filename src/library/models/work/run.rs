@@ -2,6 +2,7 @@
 
 use pillars_core::sim::Histogram;
 use pillars_core::sim::Rng;
+use pillars_core::sim::steady::Totals;
 
 /// The totals of the measured window.
 #[derive(Clone, Debug, Default)]
@@ -15,6 +16,8 @@ pub struct Run {
     /// Histograms of their waits and of their times in the system.
     pub waits: Histogram,
     pub times: Histogram,
+    /// The running total of those times.
+    pub totals: Totals,
     /// The number of customers that were rejected or balked, for good.
     pub lost: u64,
     /// The number of customers that lost patience, for good.

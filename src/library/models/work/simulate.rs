@@ -11,8 +11,7 @@ impl Queue {
     /// seed gives the same result on any number of processors.
     ///
     /// A queue with overloaded servers can be simulated too. Its waits grow as long as it runs, so
-    /// the result only holds for this length of the run; [`Queue::theory`] reports an error
-    /// instead.
+    /// the result holds only for this length of the run, and is in doubt; see [`Estimates::doubts`].
     ///
     /// # Panics
     /// If there are fewer than 2 replications or no customers, a trace has fewer arrivals than
@@ -26,7 +25,10 @@ impl Queue {
              as in Trials::new(10, 100_000)"
         );
         self.check("Queue::simulate", warmup + customers);
-        Estimates::of(replicate(replications, |replication| self.run(trials, replication)))
+        Estimates::of(
+            &self.known(trials),
+            replicate(replications, |replication| self.run(trials, replication)),
+        )
     }
 
     /// Simulates as many replications as the requested precision needs. It starts with those of
@@ -35,7 +37,8 @@ impl Queue {
     /// replications: `simulate_until(0.01, 1_000, trials)` for one per cent.
     ///
     /// It checks only after each doubling, because checking after every replication would stop too
-    /// early too often.
+    /// early too often. It stops at once if there is no steady state. A result that has not reached the
+    /// precision is in doubt.
     ///
     /// # Panics
     /// As [`Queue::simulate`]; if `relative` is not a positive number, or `most` is less than the
@@ -43,14 +46,19 @@ impl Queue {
     #[track_caller]
     pub fn simulate_until(&self, relative: f64, most: usize, trials: Trials) -> Estimates {
         self.check("Queue::simulate_until", trials.warmup + trials.customers);
-        Estimates::until("Queue::simulate_until", relative, most, trials, |replication| {
-            self.run(trials, replication)
-        })
+        Estimates::until(
+            "Queue::simulate_until",
+            &self.known(trials),
+            relative,
+            most,
+            trials,
+            |replication| self.run(trials, replication),
+        )
     }
 
     /// Returns `trials` with a warm-up that is detected automatically by MSER-5 (White, 1997), from
     /// the waits in ten runs that start empty. These runs use other random numbers than `trials`,
-    /// so the choice does not bias the results.
+    /// so the choice does not bias the results. If they never settle, the cell says so.
     ///
     /// # Panics
     /// If `trials` has fewer than 20 customers.

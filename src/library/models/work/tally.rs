@@ -25,6 +25,7 @@ pub(super) struct Tally {
     pub stayed: f64,
     pub opened: Option<(f64, f64, f64, f64)>,
     pub run: Run,
+    served: u64,
     waits: Recorder,
     times: Recorder,
 }
@@ -77,6 +78,8 @@ impl Tally {
             Outcome::Served => {
                 run.wait_sum += visit.wait;
                 run.service_sum += visit.service;
+                self.served += 1;
+                run.totals.note(self.served, run.wait_sum + run.service_sum);
                 self.waits.record(visit.wait);
                 self.times.record(visit.wait + visit.service);
                 if let Some((served, waits)) = run.classes.get_mut(visit.class as usize) {

@@ -1,13 +1,18 @@
 //! The text below a chart, or below several that stand together.
 
-use super::{Chart, Kind, MEASURED, SIMULATED, Series, series};
+use super::{Chart, Kind, MEASURED, SIMULATED, Series, omitted, series};
 use pillars_models::tools::number::grouped;
 
-/// Says what dots and lines stand for, and what the histograms leave out.
+/// Says what dots and lines stand for, and what the charts leave out.
 pub fn of(charts: &[Chart]) -> Option<String> {
     let all = || charts.iter().flat_map(|chart| &chart.series);
-    let sentences: Vec<String> =
+    let mut sentences: Vec<String> =
         dots(charts).into_iter().chain(all().filter_map(outside)).collect();
+    for sentence in charts.iter().flat_map(omitted::sentences) {
+        if !sentences.contains(&sentence) {
+            sentences.push(sentence);
+        }
+    }
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 

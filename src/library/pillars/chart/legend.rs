@@ -41,10 +41,15 @@ impl Row {
 
 /// Whether a chart needs no legend, because the title or the axis already names its only series.
 pub fn is_named_elsewhere(chart: &Chart) -> bool {
+    let is_bars = matches!(&chart.series[..], [series] if series.kind == Kind::Bars);
+    is_named_in_words(chart) || is_bars && !chart.y.label.is_empty()
+}
+
+/// Whether the chart has one series, whose name stands in its title or on its axis.
+pub fn is_named_in_words(chart: &Chart) -> bool {
     let [series] = &chart.series[..] else { return false };
     let name = series.name.to_lowercase();
     [&chart.title, &chart.y.label].iter().any(|text| text.to_lowercase().contains(&name))
-        || series.kind == Kind::Bars && !chart.y.label.is_empty()
 }
 
 impl Legend {

@@ -16,6 +16,7 @@ mod lanes;
 mod legend;
 mod measured;
 mod names;
+mod omitted;
 mod palette;
 mod panels;
 mod pen;
@@ -38,6 +39,7 @@ mod values;
 mod words;
 
 use crate::display::{Bundle, Rich};
+use crate::tools::doubt::Doubt;
 use crate::tools::sim::Estimate;
 use ::plotters::coord::Shift;
 use ::plotters::prelude::DrawingArea;
@@ -75,6 +77,7 @@ pub struct Chart {
     bins: Bins,
     shows_values: bool,
     has_own_axes: bool,
+    doubts: Vec<Doubt>,
 }
 
 /// The largest number of series in a chart.
@@ -119,6 +122,8 @@ struct Series {
     points: Vec<Point>,
     /// The values of a histogram, whose points are its bars.
     sample: Option<Sample>,
+    /// Where a line has no value: the index of the next point, and the missing x.
+    gaps: Vec<(usize, f64)>,
 }
 
 #[derive(Clone, Debug)]
@@ -140,6 +145,13 @@ const SIMULATED: &str = ", simulated";
 const MEASURED: &str = ", measured";
 
 impl Series {
+    /// The points between one gap and the next.
+    fn stretches(&self) -> impl Iterator<Item = &[Point]> {
+        let gaps = || self.gaps.iter().map(|(at, _)| *at);
+        let ends = [0].into_iter().chain(gaps()).zip(gaps().chain([self.points.len()]));
+        ends.filter_map(|(from, to)| self.points.get(from..to)).filter(|points| !points.is_empty())
+    }
+
     /// The name of the series without the suffix `, formula`, `, simulated` or `, measured`.
     fn quantity(&self) -> &str {
         let ending =
@@ -182,6 +194,7 @@ impl Chart {
             bins: Bins::Chosen,
             shows_values: false,
             has_own_axes: false,
+            doubts: vec![],
         }
     }
 
@@ -234,19 +247,36 @@ impl Chart {
         self
     }
 
-    /// Adds a line through the points (`xs[i]`, `ys[i]`). Choose it for a formula.
+    /// Adds a line through the points (`xs[i]`, `ys[i]`). Choose it for a formula. Where a y is not
+    /// finite, the line has a gap, which the caption names.
     ///
     /// A line has the colour of a series of dots for the same quantity, which may have the same
     /// name, or one that differs only in the ending `, formula`, `, simulated` or `, measured`. The
     /// caption calls lines formulas, unless their names end in `, simulated` or `, measured`.
     ///
     /// # Panics
-    /// If `xs` and `ys` differ in length, or a value is not finite.
+    /// If `xs` and `ys` differ in length, or an x is not finite.
+    #[must_use]
     #[track_caller]
     pub fn line(self, name: &str, xs: &[f64], ys: &[f64]) -> Self {
         same_length("Chart::line", name, xs.len(), ys.len());
-        let points = xs.iter().zip(ys).map(|(&x, &y)| Point { x, y, bar: 0.0 });
-        self.with(Kind::Line, name, points.collect())
+        let (mut points, mut gaps) = (vec![], vec![]);
+        for (&x, &y) in xs.iter().zip(ys) {
+            if x.is_finite() && !y.is_finite() {
+                gaps.push((points.len(), x));
+            } else {
+                points.push(Point { x, y, bar: 0.0 });
+            }
+        }
+        let at = self.series.len();
+        let mut chart = self.with(Kind::Line, name, points);
+        chart.series[at].gaps = gaps;
+        chart
+    }
+
+    /// Sets the doubts that the caption shows.
+    pub(crate) fn doubted(self, doubts: Vec<Doubt>) -> Self {
+        Self { doubts, ..self }
     }
 
     /// Adds dots with error bars: the mean and the 95 % confidence interval of each estimate.
@@ -276,7 +306,13 @@ impl Chart {
                 bad.x, bad.y
             );
         }
-        self.series.push(Series { name: name.to_owned(), kind, points, sample: None });
+        self.series.push(Series {
+            name: name.to_owned(),
+            kind,
+            points,
+            sample: None,
+            gaps: vec![],
+        });
         self
     }
 }
@@ -341,3 +377,5 @@ mod panel_tests;
 mod tests;
 #[cfg(test)]
 mod text_tests;
+#[cfg(test)]
+mod value_tests;

@@ -2,7 +2,7 @@
 
 use super::figure::{self, Canvas, Failure, PHONE, Picture};
 use super::label::Label;
-use super::legend::{Legend, is_named_elsewhere};
+use super::legend::{Legend, is_named_elsewhere, is_named_in_words};
 use super::pen::{MARGIN, TEXT};
 use super::placing::Area;
 use super::plot::{Margins, Plot};
@@ -173,7 +173,10 @@ impl Sheet {
     fn head(&self) -> (Label, Legend, i32) {
         let title = Label::title(&self.title, self.width());
         let top = if self.title.is_empty() { MARGIN / 2 } else { MARGIN + 54 + title.further() };
-        let legend = match self.charts.iter().all(is_named_elsewhere) {
+        // An axis names a single series of bars, but cannot tell several apart.
+        let is_named =
+            if self.all.series.len() == 1 { is_named_elsewhere } else { is_named_in_words };
+        let legend = match self.charts.iter().all(is_named) {
             true => Legend::default(),
             false => Legend::new(&self.all, self.width(), self.panel.1),
         };

@@ -78,15 +78,17 @@ pub fn draw<DB: Canvas>(
         for point in &series.points {
             tips.add_dot(series, point, place(point, 0.0));
         }
-        let points = series.points.iter().map(|point| place(point, 0.0));
-        let points = shapes::thinned(points.collect(), chart.size.0);
-        if chart.x.limits.is_some() || chart.y.limits.is_some() {
-            for part in shapes::clipped(&points, &inside) {
-                line(area, part, looks[i])?;
+        for stretch in series.stretches() {
+            let points = stretch.iter().map(|point| place(point, 0.0));
+            let points = shapes::thinned(points.collect(), chart.size.0);
+            if chart.x.limits.is_some() || chart.y.limits.is_some() {
+                for part in shapes::clipped(&points, &inside) {
+                    line(area, part, looks[i])?;
+                }
+                continue;
             }
-            continue;
+            line(area, in_one_piece_if_level(points), looks[i])?;
         }
-        line(area, in_one_piece_if_level(points), looks[i])?;
     }
     for (i, series) in of_kind(Kind::Scatter) {
         let places = series.points.iter().map(|point| place(point, 0.0));

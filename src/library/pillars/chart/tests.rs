@@ -211,7 +211,7 @@ fn xs_and_ys_come_in_pairs() {
 #[test]
 #[should_panic(expected = "every value must be a finite number, but `line` has the point (1, NaN)")]
 fn what_is_not_a_number_is_not_drawn() {
-    let _ = Chart::new("").line("line", &[1.0], &[f64::NAN]);
+    let _ = Chart::new("").scatter("line", &[1.0], &[f64::NAN]);
 }
 
 /// Tooltips work without a script.

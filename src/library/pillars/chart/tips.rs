@@ -5,7 +5,7 @@ use super::times::moment;
 use super::words::edge;
 use super::{Kind, Point, Series, Ticks};
 use crate::text::escape;
-use pillars_models::tools::number::{grouped, short};
+use pillars_models::tools::number::{grouped, label, short};
 use std::fmt::Write;
 
 /// Series with more points have no tooltips, because they would hide one another.
@@ -58,7 +58,7 @@ impl<'a> Tips<'a> {
 }
 
 fn text(series: &Series, point: &Point, ticks: &Ticks) -> String {
-    let number = |value: f64| short(value, 4);
+    let number = |value: f64| label(value, 4);
     let (name, y) = (&series.name, number(point.y));
     let x = match ticks {
         Ticks::Times => moment(point.x),

@@ -3,7 +3,7 @@
 use super::figure::Failure;
 use super::pen::{Lettering, TEXT, style, width};
 use super::placing::{Area, Point};
-use pillars_models::tools::number::{short, thousands};
+use pillars_models::tools::number::{digits_for, label, thousands};
 use plotters::coord::Shift;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
@@ -27,7 +27,8 @@ pub fn write<DB: DrawingBackend>(
     plot: &Area,
     bars: &[Bar],
 ) -> Result<(), Failure<DB>> {
-    let text = |bar: &Bar| thousands(&short(bar.value, 3));
+    let digits = digits_for(bars.iter().map(|bar| bar.value), 3);
+    let text = |bar: &Bar| thousands(&label(bar.value, digits));
     let room = |bar: &Bar| bar.corners.1.0 - bar.corners.0.0;
     let is_turned = bars.iter().any(|bar| width(&text(bar), TEXT) > room(bar));
     let narrowest = f64::from(bars.iter().map(room).min().unwrap_or(0));

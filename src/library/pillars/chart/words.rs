@@ -2,8 +2,8 @@
 
 use super::scale::ROUNDING;
 use super::times::moment;
-use super::{Chart, Kind, Sample, Series, Ticks, bins};
-use pillars_models::tools::number::{apart, grouped, is_below_one, short};
+use super::{Chart, Kind, Sample, Series, Ticks, bins, omitted};
+use pillars_models::tools::number::{digits_for, grouped, label};
 
 /// The largest number of bars that are listed with their values.
 const MANY: usize = 12;
@@ -32,6 +32,7 @@ pub fn content(chart: &Chart) -> String {
     for series in &chart.series {
         words += &format!(" {}.", sentence(series, &chart.x.ticks));
     }
+    words.extend(omitted::sentences(chart).iter().map(|sentence| format!(" {sentence}")));
     words
 }
 
@@ -75,7 +76,9 @@ fn histogram(series: &Series, sample: &Sample, ticks: &Ticks) -> String {
 /// Describes measured values: how many there are, and their range.
 fn measured(series: &Series, names: &Ticks) -> String {
     let (name, points) = (&series.name, &series.points);
-    let number = |value: f64| short(value, 3);
+    let bars = points.iter().filter(|_| series.kind == Kind::Bars);
+    let digits = digits_for(bars.map(|point| point.y), 3);
+    let number = |value: f64| label(value, digits);
     if let (Kind::Bars, Ticks::Names(names)) = (series.kind, names) {
         let bars = names.iter().zip(points).take(MANY);
         let bars: Vec<String> =
@@ -118,12 +121,17 @@ fn sentence(series: &Series, names: &Ticks) -> String {
     let (Some(first), Some(last)) = (points.first(), points.last()) else {
         return format!("{what} “{name}” without points");
     };
-    // Add digits if a value just below 1, such as 0.9999, would be rounded to 1.
-    let number = |value: f64| match short(value, 3) {
-        one if one == "1" && is_below_one(value) => apart(value, 1.0 - value, 3),
-        text => text,
+    let ys = points.iter().map(|point| point.y);
+    let (low, high) =
+        (ys.clone().fold(f64::INFINITY, f64::min), ys.fold(f64::NEG_INFINITY, f64::max));
+    let number = |value: f64| label(value, digits_for([first.y, last.y, low, high], 3));
+    let place = |x: f64| {
+        if matches!(names, Ticks::Times) {
+            moment(x)
+        } else {
+            label(x, digits_for([first.x, last.x], 3))
+        }
     };
-    let place = |x: f64| if matches!(names, Ticks::Times) { moment(x) } else { number(x) };
     if points.len() == 1 {
         return format!("{what} “{name}”: {} at {}", number(first.y), place(first.x));
     }
@@ -151,9 +159,6 @@ fn sentence(series: &Series, names: &Ticks) -> String {
         place(last.x)
     );
     if way == "goes" {
-        let ys = points.iter().map(|point| point.y);
-        let (low, high) =
-            (ys.clone().fold(f64::INFINITY, f64::min), ys.fold(f64::NEG_INFINITY, f64::max));
         text += &format!(", between {} and {}", number(low), number(high));
     }
     text

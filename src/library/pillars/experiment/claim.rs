@@ -4,6 +4,7 @@
 use super::ticks::{GREEN, GREY, Held, badge, tick};
 use crate::display::{Bundle, Rich, display};
 use crate::text::content;
+use pillars_ipc::{ALL_CLAIMS, CLAIM};
 use pillars_models::tools::number::short;
 
 /// A condition that [`claim`] and [`exercise`] can check. All but a plain `bool` also report what
@@ -140,6 +141,13 @@ pub fn arithmetic(sentence: &str, condition: impl Holds) {
 /// compile it.
 #[track_caller]
 fn state(sentence: &str, is_arithmetic: bool, (holds, found): (bool, String)) {
+    if std::env::var_os(ALL_CLAIMS).is_some() {
+        // The cell goes on, so that one failed claim hides no other.
+        let claim = serde_json::json!({ "sentence": sentence, "holds": holds, "found": found });
+        display(Bundle::plain(format!("{holds}: {sentence}")).with(CLAIM, claim.to_string()));
+        return;
+    }
+
     let found = if found.is_empty() { found } else { format!(" ({found})") };
     assert!(holds, "claim failed: {sentence}{found}");
     tick(Held { sentence: sentence.to_owned(), is_arithmetic });

@@ -6,6 +6,7 @@ mod answers;
 mod chains;
 mod claim;
 mod fits;
+mod formula;
 mod orders;
 #[cfg(unix)]
 mod parquet;

@@ -4,6 +4,7 @@
 use parquet::basic::{Compression, LogicalType, Repetition, Type as Physical};
 use parquet::column::writer::ColumnWriter;
 use parquet::errors::{ParquetError, Result};
+use parquet::file::metadata::KeyValue;
 use parquet::file::properties::{EnabledStatistics, WriterProperties};
 use parquet::file::reader::{FileReader as _, SerializedFileReader};
 use parquet::file::writer::SerializedFileWriter;
@@ -14,6 +15,11 @@ use std::fs::File;
 use std::path::Path;
 use std::sync::Arc;
 
+/// The key of the metadata that a file has if some of its points are in doubt.
+const DOUBTS: &str = "pillars.doubts";
+
+type Columns = BTreeMap<String, Vec<f64>>;
+
 /// The values of a column.
 pub(super) enum Numbers {
     Counts(Vec<u64>),
@@ -21,7 +27,11 @@ pub(super) enum Numbers {
 }
 
 /// Writes a file. The same columns always give the same bytes.
-pub(super) fn write(path: &Path, columns: &[(&str, Numbers)]) -> Result<()> {
+pub(super) fn write(
+    path: &Path,
+    columns: &[(&str, Numbers)],
+    doubts: Option<String>,
+) -> Result<()> {
     let fields = columns.iter().map(|(name, numbers)| field(name, numbers).map(Arc::new));
     let schema = Type::group_type_builder("sweep").with_fields(fields.collect::<Result<_>>()?);
     // Do not compress, because the bytes would then depend on the version of the compressor.
@@ -30,6 +40,7 @@ pub(super) fn write(path: &Path, columns: &[(&str, Numbers)]) -> Result<()> {
         .set_dictionary_enabled(false)
         .set_statistics_enabled(EnabledStatistics::None)
         .set_created_by("pillars".to_owned())
+        .set_key_value_metadata(doubts.map(|text| vec![KeyValue::new(DOUBTS.to_owned(), text)]))
         .build();
     let file = File::create(path)?;
     let mut writer =
@@ -65,10 +76,10 @@ fn field(name: &str, numbers: &Numbers) -> Result<Type> {
         .build()
 }
 
-/// Reads the columns that have a number in each row, by name.
-pub(super) fn read(path: &Path) -> Result<BTreeMap<String, Vec<f64>>> {
+/// Reads the columns that have a number in each row, by name, and the doubts.
+pub(super) fn read(path: &Path) -> Result<(Columns, Option<String>)> {
     let reader = SerializedFileReader::new(File::open(path)?)?;
-    let (mut columns, mut rows) = (BTreeMap::<String, Vec<f64>>::new(), 0);
+    let (mut columns, mut rows) = (Columns::new(), 0);
     for row in reader.get_row_iter(None)? {
         for (name, field) in row?.into_columns() {
             let number = match field {
@@ -84,5 +95,6 @@ pub(super) fn read(path: &Path) -> Result<BTreeMap<String, Vec<f64>>> {
         rows += 1;
     }
     columns.retain(|_, numbers| numbers.len() == rows);
-    Ok(columns)
+    let mut metadata = reader.metadata().file_metadata().key_value_metadata().into_iter().flatten();
+    Ok((columns, metadata.find(|it| it.key == DOUBTS).and_then(|it| it.value.clone())))
 }

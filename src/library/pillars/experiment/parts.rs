@@ -18,6 +18,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::parquet::{self, Numbers};
+use super::sweep::Point;
+use crate::tools::doubt::{Cause, Doubt};
 use crate::tools::sim::Estimate;
 
 /// A hash of everything that has run up to this cell, and how often the cell has measured a series
@@ -73,8 +75,8 @@ pub(super) fn measured(
     label: &str,
     series: &str,
     xs: &[f64],
-    measure: &mut dyn FnMut(f64) -> Estimate,
-) -> Option<Vec<Estimate>> {
+    measure: &mut dyn FnMut(f64) -> Point,
+) -> Option<Vec<Point>> {
     let folder = env::var_os("PILLARS_PARTS").filter(|folder| !folder.is_empty() && has_origin());
     let Some(folder) = folder else {
         return Some(xs.iter().map(|&x| measure(x)).collect());
@@ -99,8 +101,8 @@ fn measured_in(
     name: &str,
     part: Option<Part>,
     xs: &[f64],
-    measure: &mut dyn FnMut(f64) -> Estimate,
-) -> Option<Vec<Estimate>> {
+    measure: &mut dyn FnMut(f64) -> Point,
+) -> Option<Vec<Point>> {
     let target = folder.join(match part {
         Some(Part { index, of }) => format!("{name}.part-{index}-of-{of}.parquet"),
         None => format!("{name}.parquet"),
@@ -152,7 +154,7 @@ fn note_reuse(series: &Path, reused: usize, missing: usize) {
 /// # Panics
 /// If this run measures only a part, because its results would be lost.
 #[track_caller]
-fn keep(target: &Path, part: Option<Part>, xs: &[f64], points: &[Option<Estimate>]) -> bool {
+fn keep(target: &Path, part: Option<Part>, xs: &[f64], points: &[Option<Point>]) -> bool {
     let Err(reason) = write(target, xs, points) else { return true };
     let told =
         format!("the results of the sweep cannot be saved in {}: {reason}", target.display());
@@ -197,10 +199,16 @@ fn files_of(folder: &Path, name: &str) -> Vec<PathBuf> {
     files
 }
 
+/// The doubts in a file's metadata: the point, the cause and the sentence of each.
+type Stored = Vec<(usize, String, String)>;
+
 /// Reads the points of a file. If it cannot be read, or contains other values, the points are
 /// measured again.
-fn take(file: &Path, xs: &[f64], points: &mut [Option<Estimate>]) {
-    let Ok(columns) = parquet::read(file) else { return };
+fn take(file: &Path, xs: &[f64], points: &mut [Option<Point>]) {
+    let Ok((columns, doubts)) = parquet::read(file) else { return };
+    let Ok(doubts) = serde_json::from_str::<Stored>(doubts.as_deref().unwrap_or("[]")) else {
+        return;
+    };
     let column = |name| columns.get(name);
     let (Some(at), Some(x), Some(mean), Some(half_width), Some(n)) = (
         column("point"),
@@ -216,16 +224,21 @@ fn take(file: &Path, xs: &[f64], points: &mut [Option<Estimate>]) {
         if xs.get(at).is_some_and(|known| known.to_bits() == x[row].to_bits()) {
             let estimate =
                 Estimate { mean: mean[row], half_width: half_width[row], n: n[row] as usize };
-            points[at] = Some(estimate);
+            let own =
+                doubts.iter().filter(|(point, ..)| *point == at).map(|(_, name, sentence)| {
+                    let cause = Cause::ALL.iter().find(|cause| format!("{cause:?}") == *name)?;
+                    Some(Doubt::new(*cause, sentence))
+                });
+            points[at] = own.collect::<Option<_>>().map(|own| (estimate, own));
         }
     }
 }
 
 /// Stores the measured points: first in a temporary file and then in place of `target`, so that no
 /// other run reads an incomplete file.
-fn write(target: &Path, xs: &[f64], points: &[Option<Estimate>]) -> Result<(), String> {
+fn write(target: &Path, xs: &[f64], points: &[Option<Point>]) -> Result<(), String> {
     let there: Vec<(usize, Estimate)> =
-        points.iter().enumerate().filter_map(|(at, point)| Some((at, (*point)?))).collect();
+        points.iter().enumerate().filter_map(|(at, point)| Some((at, point.as_ref()?.0))).collect();
     let floats = |part: &dyn Fn(usize, &Estimate) -> f64| {
         Numbers::Floats(there.iter().map(|(at, estimate)| part(*at, estimate)).collect())
     };
@@ -239,9 +252,16 @@ fn write(target: &Path, xs: &[f64], points: &[Option<Estimate>]) -> Result<(), S
         ("half width", floats(&|_, estimate| estimate.half_width)),
         ("replications", counts(&|_, estimate| estimate.n)),
     ];
+    let mut doubts: Stored = vec![];
+    for (at, point) in points.iter().enumerate() {
+        let own = point.iter().flat_map(|(_, doubts)| doubts);
+        doubts.extend(own.map(|it| (at, format!("{:?}", it.cause), it.sentence.clone())));
+    }
+    let doubts = (!doubts.is_empty()).then(|| serde_json::json!(doubts).to_string());
+
     fs::create_dir_all(target.parent().unwrap_or(target)).map_err(|error| error.to_string())?;
     let beside = target.with_extension(format!("{}.new", std::process::id()));
-    let written = parquet::write(&beside, &columns)
+    let written = parquet::write(&beside, &columns, doubts)
         .map_err(|error| error.to_string())
         .and_then(|()| fs::rename(&beside, target).map_err(|error| error.to_string()));
     if written.is_err() {
@@ -263,11 +283,14 @@ mod tests {
 
     /// Measures a quadratic function at `xs`. Also returns the values that were really measured and not read from a
     /// file.
-    fn run(folder: &Path, part: Option<Part>, xs: &[f64]) -> (Option<Vec<Estimate>>, Vec<f64>) {
+    fn run(folder: &Path, part: Option<Part>, xs: &[f64]) -> (Option<Vec<Point>>, Vec<f64>) {
         let measured = RefCell::new(Vec::new());
         let mut square = |x: f64| {
             measured.borrow_mut().push(x);
-            Estimate { mean: x * x / 3.0, half_width: 1e-3 / x, n: 20 }
+            (
+                Estimate { mean: x * x / 3.0, half_width: 1e-3 / x, n: 20 },
+                Vec::from_iter(pillars_models::tools::sim::steady::overload(x)),
+            )
         };
         let all = measured_in(folder, "squares-0a", part, xs, &mut square);
         (all, measured.into_inner())
@@ -305,7 +328,7 @@ mod tests {
         let ended = std::panic::catch_unwind(|| {
             measured_in(&folder, "squares-0a", None, &xs, &mut |x| {
                 assert!(x < 3.0, "its time is up");
-                Estimate { mean: x, half_width: 0.0, n: 1 }
+                (Estimate { mean: x, half_width: 0.0, n: 1 }, vec![])
             })
         });
         assert!(ended.is_err());

@@ -2,9 +2,12 @@
 //! simulation or computed by a formula.
 
 use super::SweepValues;
+use super::formula::{refined, values_of};
 use crate::chart::Chart;
 use crate::display::{Bundle, Rich};
 use crate::table::Table;
+use crate::text::some_of;
+use crate::tools::doubt::{Doubt, with_doubts};
 use crate::tools::sim::Estimate;
 use pillars_models::tools::number::short;
 use pillars_models::tools::progress::Task;
@@ -25,7 +28,12 @@ pub struct Sweep {
     series: Vec<(String, Values)>,
     /// Whether this run measured only a part of the values, and other runs measure the rest.
     is_part: bool,
+    /// The first doubt of each cause, with the values of the parameter that have a doubt of this cause.
+    doubts: Vec<(Doubt, Vec<f64>)>,
 }
+
+/// What was measured at one value of the parameter.
+pub(super) type Point = (Estimate, Vec<Doubt>);
 
 #[derive(Clone, Debug)]
 enum Values {
@@ -67,7 +75,13 @@ fn sweep_of(label: &str, values: Vec<f64>) -> Sweep {
     if let Some(bad) = values.iter().find(|value| !value.is_finite()) {
         panic!("sweep: every value of `{label}` must be a finite number, but one is {bad}");
     }
-    Sweep { label: label.to_owned(), xs: values, series: Vec::new(), is_part: false }
+    Sweep {
+        label: label.to_owned(),
+        xs: values,
+        series: Vec::new(),
+        is_part: false,
+        doubts: vec![],
+    }
 }
 
 impl Sweep {
@@ -93,7 +107,7 @@ impl Sweep {
         let label = &self.label;
         let point = |x| {
             crate::tools::interrupt::tick();
-            let estimate = measure(x);
+            let (estimate, doubts) = with_doubts(|| measure(x));
             assert!(
                 estimate.mean.is_finite() && estimate.half_width.is_finite(),
                 "Sweep::measured: `{name}` must be a finite number everywhere, but at {label} = {x} it is \
@@ -102,25 +116,49 @@ impl Sweep {
                 estimate.half_width
             );
             task.step();
-            estimate
+            (estimate, doubts)
         };
         #[cfg(unix)]
-        let estimates = super::parts::measured(label, name, &self.xs, &mut &point);
+        let points = super::parts::measured(label, name, &self.xs, &mut &point);
         #[cfg(not(unix))]
-        let estimates = Some(self.xs.iter().copied().map(point).collect());
-        match estimates {
-            Some(estimates) => self.series.push((name.to_owned(), Values::Measured(estimates))),
-            None => self.is_part = true,
+        let points: Option<Vec<Point>> = Some(self.xs.iter().copied().map(point).collect());
+        let Some(points) = points else { return Self { is_part: true, ..self } };
+
+        let (estimates, doubts): (_, Vec<Vec<Doubt>>) = points.into_iter().unzip();
+        self.series.push((name.to_owned(), Values::Measured(estimates)));
+        for (x, doubts) in self.xs.iter().zip(doubts) {
+            for doubt in doubts {
+                doubt.raise();
+                match self.doubts.iter_mut().find(|(known, _)| known.is_like(&doubt)) {
+                    Some((_, xs)) => xs.push(*x),
+                    None => self.doubts.push((doubt, vec![*x])),
+                }
+            }
         }
         self
     }
 
+    /// The doubts about the measured series, one for each cause. Each names the values of the parameter
+    /// that it concerns. The table and the chart show them.
+    pub fn doubts(&self) -> Vec<Doubt> {
+        let placed = |(doubt, xs): &(Doubt, Vec<f64>)| {
+            let mut xs = xs.clone();
+            xs.sort_by(f64::total_cmp);
+            xs.dedup();
+            Doubt::new(
+                doubt.cause,
+                format!("At {} = {}: {}", self.label, some_of(&xs), doubt.sentence),
+            )
+        };
+        self.doubts.iter().map(placed).collect()
+    }
+
     /// Adds a series that is computed by a formula at each value of the parameter. A chart connects
     /// the results by straight lines; choose [`Sweep::curve`] if the formula also holds between the
-    /// values.
+    /// values. Where the result is not finite, or the formula unwraps an error, the line has a gap.
     ///
     /// # Panics
-    /// If there is already a series called `name`, or a result is not finite.
+    /// If there is already a series called `name`.
     #[track_caller]
     pub fn exact(self, name: &str, formula: impl Fn(f64) -> f64) -> Self {
         self.with_exact(name, &formula)
@@ -129,7 +167,7 @@ impl Sweep {
     #[track_caller]
     fn with_exact(mut self, name: &str, formula: &dyn Fn(f64) -> f64) -> Self {
         self.check_new("exact", name);
-        let values = self.compute("exact", name, &self.xs, formula);
+        let values = values_of(formula, &self.xs);
         // A line goes from left to right, in whatever order the values were given.
         let mut points: Vec<(f64, f64)> = self.xs.iter().copied().zip(values.clone()).collect();
         points.sort_by(|a, b| a.0.total_cmp(&b.0));
@@ -142,7 +180,7 @@ impl Sweep {
     /// smooth curve, so the formula is also computed between the values of the parameter.
     ///
     /// # Panics
-    /// If there is already a series called `name`, or a result is not finite.
+    /// If there is already a series called `name`.
     #[track_caller]
     pub fn curve(self, name: &str, formula: impl Fn(f64) -> f64) -> Self {
         self.with_curve(name, &formula)
@@ -151,16 +189,9 @@ impl Sweep {
     #[track_caller]
     fn with_curve(mut self, name: &str, formula: &dyn Fn(f64) -> f64) -> Self {
         self.check_new("curve", name);
-        let values = self.compute("curve", name, &self.xs, formula);
+        let values = values_of(formula, &self.xs);
         let xs = refined(&self.xs);
-        let ys: Vec<f64> = xs.iter().map(|&x| formula(x)).collect();
-        if let Some((x, y)) = xs.iter().zip(&ys).find(|(_, y)| !y.is_finite()) {
-            panic!(
-                "Sweep::curve: `{name}` is also computed between the values, and at {} = {x} it is {y}; use `exact`, \
-                 or leave out the values on one side",
-                self.label
-            );
-        }
+        let ys = values_of(formula, &xs);
         self.series.push((name.to_owned(), Values::Exact { values, line: (xs, ys) }));
         self
     }
@@ -169,7 +200,7 @@ impl Sweep {
     /// confidence intervals. `y` is the label of the vertical axis, with its unit in brackets.
     pub fn chart(&self, y: &str) -> Chart {
         let title = format!("{} against {}", without_unit(y), without_unit(&self.label));
-        let chart = Chart::new(&capitalised(&title)).x(&self.label).y(y);
+        let chart = Chart::new(&capitalised(&title)).x(&self.label).y(y).doubted(self.doubts());
         self.series().iter().fold(chart, |chart, (name, values)| match values {
             Values::Measured(estimates) => chart.dots(name, &self.xs, estimates),
             Values::Exact { line: (xs, ys), .. } => chart.line(name, xs, ys),
@@ -180,7 +211,7 @@ impl Sweep {
     /// series has a second column, named `±` and the name of the series, with half the width of its
     /// 95 % confidence interval.
     pub fn table(&self) -> Table {
-        let table = Table::new("").numbers(&self.label, &self.xs);
+        let table = Table::new("").numbers(&self.label, &self.xs).noted(&self.doubts());
         self.series().iter().fold(table, |table, (name, values)| match values {
             Values::Exact { values, .. } => table.numbers(name, values),
             Values::Measured(estimates) => {
@@ -289,19 +320,6 @@ impl Sweep {
         }
     }
 
-    #[track_caller]
-    fn compute(&self, by: &str, name: &str, xs: &[f64], formula: &dyn Fn(f64) -> f64) -> Vec<f64> {
-        let ys: Vec<f64> = xs.iter().map(|&x| formula(x)).collect();
-        if let Some((x, y)) = xs.iter().zip(&ys).find(|(_, y)| !y.is_finite()) {
-            panic!(
-                "Sweep::{by}: `{name}` must be a finite number everywhere, but at {} = {x} it is \
-                 {y}; leave that value out of the sweep",
-                self.label
-            );
-        }
-        ys
-    }
-
     /// All series. If this run measured only a part of the values, the cell ends here, because only
     /// the run that has all of them can show results.
     fn series(&self) -> &[(String, Values)] {
@@ -358,31 +376,10 @@ impl Sweep {
     }
 }
 
-/// The values in ascending order, with further values between them for a smooth curve: at equal
-/// distances, or at equal ratios if the values span a factor of 10 or more, as on a logarithmic
-/// axis.
-fn refined(xs: &[f64]) -> Vec<f64> {
-    // More parts would not look smoother at the resolution of a chart.
-    const PARTS: u32 = 6;
-    let mut knots = xs.to_vec();
-    knots.sort_by(f64::total_cmp);
-    knots.dedup();
-    let (least, most) = (knots[0], knots[knots.len() - 1]);
-    let by_ratio = least > 0.0 && most >= 10.0 * least;
-    let between = |pair: &[f64]| {
-        let (from, to) = (pair[0], pair[1]);
-        (0..PARTS).map(move |part| match by_ratio {
-            true => from * (to / from).powf(f64::from(part) / f64::from(PARTS)),
-            false => from + (to - from) / f64::from(PARTS) * f64::from(part),
-        })
-    };
-    let fine: Vec<f64> = knots.windows(2).flat_map(between).collect();
-    fine.into_iter().chain(knots.last().copied()).collect()
-}
-
 fn largest_gap(estimates: &[Estimate], formula: &[f64]) -> f64 {
     let gaps = estimates.iter().zip(formula).map(|(by, &truth)| by.error_in_half_widths(truth));
-    gaps.fold(0.0, f64::max)
+    // A formula without a value agrees with nothing.
+    gaps.map(|gap| if gap.is_nan() { f64::INFINITY } else { gap }).fold(0.0, f64::max)
 }
 
 fn listed(items: impl Iterator<Item = String>) -> String {

@@ -83,9 +83,19 @@ fn a_missing_place() {
 }
 
 #[test]
-#[should_panic(expected = "`inverse` must be a finite number everywhere, but at x = 0 it is inf")]
-fn an_infinite_value() {
-    let _ = sweep("x", &[0.0]).exact("inverse", |x| 1.0 / x);
+fn a_formula_without_a_value_leaves_a_gap_and_agrees_with_nothing() {
+    let wait = |load| crate::work::Queue::mm1(load, 1.0).theory().unwrap().wait;
+    let loads =
+        sweep("load", &[0.5, 1.1]).measured("simulated", |_| bar(1.0)).exact("theory", wait);
+    assert!(
+        loads
+            .chart("wait")
+            .bundle()
+            .text("text/plain")
+            .unwrap()
+            .ends_with("“theory” has no finite value at 1.1.")
+    );
+    assert_eq!(loads.largest_error_in_half_widths(), f64::INFINITY);
 }
 
 #[test]

@@ -10,6 +10,7 @@ use crate::intelligence::Playback;
 use crate::request::PathSurvey;
 use crate::table::Table;
 use crate::tools::cluster::{Measured, ScenarioResults, Workload};
+use crate::tools::doubt::{Doubt, with_doubts};
 use crate::tools::process::Statistics;
 use crate::tools::sim::Estimate;
 use crate::work::{Balancer, Estimates, Flow, Queue, RetryStorm, Theory, TheoryError};
@@ -115,7 +116,9 @@ macro_rules! tables_of_columns {
     ($($measured:ty),* $(,)?) => {$(
         impl MeasureTables for $measured {
             fn table(&self) -> Table {
-                self.columns().into()
+                let (columns, doubts) = with_doubts(|| self.columns());
+                doubts.iter().for_each(Doubt::raise);
+                Table::from(columns).noted(&doubts)
             }
         }
 
@@ -187,6 +190,7 @@ fn summary(runs: &Measured) -> Table {
         .counts("undecided", &[runs.undecided()])
         .counts("with a broken invariant", &[broken])
         .numbers("messages per request", &[runs.messages().mean])
+        .noted(runs.doubts())
 }
 
 /// A cell that ends in `theory()` needs no `unwrap`.

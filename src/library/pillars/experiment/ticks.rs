@@ -40,6 +40,10 @@ pub fn claims(check: impl FnOnce()) {
 
 #[track_caller]
 fn show(all: Vec<Held>) {
+    // Each claim has then shown itself.
+    if std::env::var_os(pillars_ipc::ALL_CLAIMS).is_some() {
+        return;
+    }
     assert!(
         !all.is_empty(),
         "claims: the closure has made no claim, so nothing was checked; call `claim` in it"

@@ -5,6 +5,7 @@ use super::model::{Model, merge};
 use crate::cell;
 use crate::display::{self, Bundle, Handle};
 use crate::text::{content, escape};
+use crate::tools::doubt::with_doubts;
 use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -29,7 +30,12 @@ struct Board {
 }
 
 /// Shows the controls and the figure for their initial positions.
-pub fn show(parts: Vec<Part>, mut draw: Draw) {
+pub fn show(parts: Vec<Part>, mut figure: Draw) {
+    // A doubt belongs to one position, and goes away with its figure.
+    let mut draw: Draw = Box::new(move |at| {
+        let (drawn, doubts) = with_doubts(|| figure(at));
+        drawn.doubted(&doubts)
+    });
     let at: Vec<usize> = parts.iter().map(|part| part.at).collect();
     // Draw before opening any widget, so that a panic ends the cell like any other panic.
     let first = titled(&parts, &at, draw(&at));

@@ -3,6 +3,7 @@
 use super::waiting::{PATIENCE, SLICE, holds_within, locked, milliseconds};
 use pillars_models::tools::cluster::Workload;
 use pillars_models::tools::consistency::{ConsistencyChecker, End, History, Specification};
+use pillars_models::tools::doubt::{Cause, Doubt};
 use pillars_models::tools::interrupt::tick;
 use pillars_models::tools::number::grouped;
 use pillars_models::tools::sim::Rng;
@@ -178,11 +179,17 @@ impl<'a> Recorder<'a> {
             "{PLACE}: the clients have reached the limit of {} operations; raise `think`, or lower `until`",
             grouped(MOST_OPERATIONS)
         );
-        let stopped = Instant::now();
+        let (stopped, mut is_back) = (Instant::now(), O::read_all(self.keys).is_empty());
         for (client, call) in self.whole_reads::<O>() {
             let left = LAST_TRIES.saturating_sub(stopped.elapsed());
-            holds_within(left, || tape.call(client, |_| call.clone()));
+            is_back |= holds_within(left, || tape.call(client, |_| call.clone()));
         }
+        if !is_back {
+            let sentence = "The store never came back: no final read was answered, so the history cannot show lost \
+                            writes; restart the servers and heal the links by the time `until`.";
+            Doubt::new(Cause::NothingAnswered, sentence).raise();
+        }
+        super::relay::report_unmatched();
         std::mem::take(&mut locked(&tape.history))
     }
 

@@ -2,11 +2,13 @@
 
 use super::ports::address;
 use super::waiting::{locked, milliseconds};
+use pillars_models::tools::doubt::unused;
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::io::{Read as _, Write as _};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::mpsc::{Receiver, sync_channel};
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -44,6 +46,8 @@ struct Link {
 struct State {
     /// A connection is cut if its head contains one of these texts.
     cuts: Vec<String>,
+    /// Those of the texts that no connection has matched yet.
+    unmatched: Vec<String>,
     delay: Duration,
     is_closed: bool,
     /// The open connections, by their numbers.
@@ -74,6 +78,10 @@ impl Relay {
             Err(error) => panic!("Relay::to: no port of 127.0.0.1 can be opened: {error}"),
         };
         let link = Arc::new(Link::default());
+        LINKS.with_borrow_mut(|links| {
+            links.retain(|link| link.strong_count() > 0);
+            links.push(Arc::downgrade(&link));
+        });
         let shared = link.clone();
         thread::spawn(move || shared.accept(&door, target));
         Self { port, link }
@@ -90,9 +98,14 @@ impl Relay {
     }
 
     /// Cuts the connections in whose first kilobyte the client has sent this text. If several nodes call
-    /// the same address, that tells them apart, since each usually introduces itself.
+    /// the same address, that tells them apart, since each usually introduces itself. If no
+    /// connection has matched when the cut or a recording ends, the cell says so.
     pub fn cut_matching(&self, text: &str) {
-        self.link.change(|state| state.cuts.push(text.to_owned()));
+        self.link.change(|state| {
+            state.cuts.push(text.to_owned());
+            state.unmatched.push(text.to_owned());
+            state.note_matches();
+        });
     }
 
     /// Delays all bytes from now on by this many milliseconds, in each direction.
@@ -107,7 +120,10 @@ impl Relay {
 
     /// Ends all cuts. A delay stays until `delay(0.0)`.
     pub fn heal(&self) {
-        self.link.change(|state| state.cuts.clear());
+        self.link.change(|state| {
+            state.cuts.clear();
+            state.report_unmatched();
+        });
     }
 }
 
@@ -115,10 +131,43 @@ impl Drop for Relay {
     fn drop(&mut self) {
         self.link.change(|state| {
             state.is_closed = true;
+            state.report_unmatched();
             state.open.values().for_each(|connection| connection.close());
         });
         // This wakes the thread that waits for a client.
         let _ = TcpStream::connect_timeout(&address(self.port), Duration::from_secs(1));
+    }
+}
+
+thread_local! {
+    /// The links of the relays that this thread has started.
+    static LINKS: RefCell<Vec<Weak<Link>>> = const { RefCell::new(vec![]) };
+}
+
+/// Raises a doubt for each cut that has matched no connection so far.
+pub(super) fn report_unmatched() {
+    for link in LINKS.with_borrow(Clone::clone).iter().filter_map(Weak::upgrade) {
+        locked(&link.state).report_unmatched();
+    }
+}
+
+impl State {
+    fn note_matches(&mut self) {
+        self.unmatched
+            .retain(|text| !self.open.values().any(|it| it.is_cut_by(std::slice::from_ref(text))));
+    }
+
+    fn report_unmatched(&mut self) {
+        for text in self.unmatched.drain(..) {
+            unused(&match text.as_str() {
+                "" => "A cut has met no connection; give the clients the port of the relay."
+                    .to_owned(),
+                text => format!(
+                    "`cut_matching({text:?})` has matched no connection, so nothing was cut; give a text that the \
+                     client sends in its first kilobyte."
+                ),
+            });
+        }
     }
 }
 
@@ -153,6 +202,7 @@ impl Link {
     }
 
     fn serve(&self, number: usize, client: TcpStream, target: u16) {
+        locked(&self.state).unmatched.retain(|text| !text.is_empty());
         // Across a cut, a client does not even learn that the server is down.
         let is_all_cut =
             |state: &mut State| !state.is_closed && state.cuts.contains(&String::new());
@@ -189,7 +239,10 @@ impl Link {
                     let room = HEAD - head.len();
                     head.extend(&bytes[..count.min(room)]);
                 }
-                let due = Instant::now() + locked(&self.state).delay;
+                let mut state = locked(&self.state);
+                state.note_matches();
+                let due = Instant::now() + state.delay;
+                drop(state);
                 if sender.send((due, bytes[..count].to_vec())).is_err() || count == 0 {
                     break;
                 }

@@ -1,5 +1,6 @@
 use super::*;
 use crate::prelude::*;
+use crate::tools::doubt::with_doubts;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -209,4 +210,22 @@ fn a_recording_that_would_mislead_is_refused() {
     assert!(refusal(|| eager.record(&RegisterSpec, deaf)).contains("although there was no fault"));
     let endless = Recorder::clients(2).until(8e7);
     assert_eq!(refusal(|| endless.record(&RegisterSpec, failing)), "a mistake in the client");
+}
+
+#[test]
+fn a_store_that_never_comes_back_is_named() {
+    let (value, is_up) = (Mutex::new(None), Mutex::new(true));
+    let recorder =
+        Recorder::clients(1).until(20.0).at(10.0, "crash", || *is_up.lock().unwrap() = false);
+    let ask = |_, call| register(&value, call).filter(|_| *is_up.lock().unwrap());
+    let (_, doubts) = with_doubts(|| recorder.record(&RegisterSpec, ask));
+    assert!(doubts[0].sentence.contains("never came back"));
+}
+
+#[test]
+fn a_cut_that_matches_nothing_is_named() {
+    let relay = Relay::to(echo());
+    relay.cut_matching("from b");
+    assert!(exchange(relay.port(), "hello from a\n", LONG).is_some());
+    assert!(with_doubts(|| relay.heal()).1[0].sentence.contains("has matched no connection"));
 }

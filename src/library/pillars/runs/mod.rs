@@ -77,7 +77,7 @@ fn searches_in(title: &str, searches: &[&Coverage]) -> Bundle {
 
 impl Rich for Fuzzed {
     fn bundle(&self) -> Bundle {
-        let mut page = Page::summary(self, self.walks(), self.checks_progress());
+        let mut page = Page::summary(self, self.walks(), self.checks_progress(), self.left_out());
         page.before_all(|page| {
             for (at, (mistake, run)) in self.mistakes.iter().zip(self.counterexamples()).enumerate()
             {
@@ -90,7 +90,7 @@ impl Rich for Fuzzed {
 
 /// The table of the trials, and for each mistake that a replica has made, its words and its run.
 pub(crate) fn replica_check(check: &ReplicaCheck, words: &[String]) -> Bundle {
-    let mut page = Page::summary(check, (0, 0), true);
+    let mut page = Page::summary(check, (0, 0), true, None);
     page.before_all(|page| {
         for (at, (mistake, words)) in check.mistakes.iter().zip(words).enumerate() {
             page.verdict(Sign::Broken, words);
@@ -102,7 +102,12 @@ pub(crate) fn replica_check(check: &ReplicaCheck, words: &[String]) -> Bundle {
 
 impl Page {
     /// `walks` is the number of walks, and of those with a mistake.
-    fn summary(check: &ReplicaCheck, walks: (usize, usize), checks_progress: bool) -> Self {
+    fn summary(
+        check: &ReplicaCheck,
+        walks: (usize, usize),
+        checks_progress: bool,
+        left_out: Option<&str>,
+    ) -> Self {
         let (mut page, judgement) = (Self::default(), check.judgement());
         let mut rows: Vec<Row> =
             check.tried.iter().map(|it| (it.trial.name(), it.runs, it.wrong)).collect();
@@ -113,7 +118,11 @@ impl Page {
             page.verdict(Sign::Unchecked, &format!("The runs prove nothing, because {doubt}."));
         } else if judgement.holds() {
             let start = if checks_progress { "No" } else { "Safety only. No" };
-            page.verdict(Sign::Held, &format!("{start} promise is broken in {runs} runs."));
+            let left_out = left_out.map(|why| format!(" Not checked: {why}.")).unwrap_or_default();
+            page.verdict(
+                Sign::Held,
+                &format!("{start} promise is broken in {runs} runs.{left_out}"),
+            );
         }
         let (wrong, right): (Vec<Row>, Vec<Row>) =
             rows.iter().partition(|(_, _, wrong)| *wrong > 0);

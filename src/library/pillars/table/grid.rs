@@ -46,11 +46,11 @@ impl Grid {
             let places = places.or_else(|| common_places(&floats(&values), table.digits));
             before = places;
             let numeric = column.is_numeric();
-            Shown {
-                name: name.clone(),
-                numeric,
-                cells: cells(&values, numeric, places, table.digits),
+            let mut cells = cells(&values, numeric, places, table.digits);
+            if name.starts_with('±') {
+                keep_bounds(&mut cells, &values);
             }
+            Shown { name: name.clone(), numeric, cells }
         });
         let left_out = (all > rows)
             .then(|| format!("… {} of {} rows left out", grouped(all - rows), grouped(all)));
@@ -199,4 +199,13 @@ fn cells(values: &[Value], is_numeric: bool, places: Option<usize>, digits: usiz
 
 fn one_line(text: &str) -> String {
     text.replace(['\n', '\r', '\t'], " ")
+}
+
+/// Writes out the half widths that the places of their means have rounded to 0.
+fn keep_bounds(cells: &mut [String], values: &[Value]) {
+    for (cell, value) in cells.iter_mut().zip(values) {
+        if let Some(bound) = float(value).filter(|bound| *bound > 1e-9 && cell.parse() == Ok(0.0)) {
+            *cell = significant(bound, 2);
+        }
+    }
 }

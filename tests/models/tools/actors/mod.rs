@@ -1,7 +1,9 @@
 //! Protocols that are written once as actors, and then simulated, fuzzed, model checked and replayed.
 
+mod calls;
 mod classics;
 mod failures;
+mod further_promises;
 mod goals;
 mod interface;
 mod protocols;

@@ -13,7 +13,7 @@ fn without<O: Service>(system: System<O>, kinds: &[FaultKind]) -> System<O> {
 }
 
 /// The counterexamples of both tools, which replay.
-fn both<O: Service>(system: &System<O>) -> [Replay; 2] {
+pub fn both<O: Service>(system: &System<O>) -> [Replay; 2] {
     let checked = system.search().limit(100_000).run();
     [checked.counterexample(), system.fuzz(1).counterexample()].map(|found| {
         let found = found.unwrap_or_else(|| panic!("a tool finds nothing\n{checked}"));

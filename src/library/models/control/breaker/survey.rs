@@ -114,7 +114,7 @@ impl CircuitBreakerConfig {
             }
             refused as f64 / trials.customers as f64
         });
-        Estimate::of(&shares)
+        Estimate::of(&shares).with_bound(trials.customers as f64)
     }
 
     /// Simulates an outage: the service answers at once, is down for `outage` seconds, and then

@@ -110,7 +110,12 @@ impl Rumor {
             self.run(&mut Rng::new(seed, replication, "rumor"))
         });
         let of = |part: usize| Estimate::of(&runs.iter().map(|run| run[part]).collect::<Vec<_>>());
-        RumorSurvey { residue: of(0), traffic: of(1), mean_time: of(2), last_time: of(3) }
+        RumorSurvey {
+            residue: of(0).with_bound(self.nodes as f64),
+            traffic: of(1),
+            mean_time: of(2),
+            last_time: of(3),
+        }
     }
 
     fn run(&self, stream: &mut Rng) -> [f64; 4] {

@@ -251,7 +251,12 @@ impl Discovery {
     pub fn simulate(&self, trials: Trials) -> Discovered {
         let runs = replicate(trials.replications, |replication| self.run(trials, replication));
         let of = |part: usize| Estimate::of(&runs.iter().map(|run| run[part]).collect::<Vec<_>>());
-        Discovered { errors: of(0), attempts: of(1), age: of(2), messages: of(3) }
+        Discovered {
+            errors: of(0).with_bound(trials.customers as f64),
+            attempts: of(1),
+            age: of(2),
+            messages: of(3),
+        }
     }
 
     /// Errors, attempts and the age of the list per request, and messages per unit of time.

@@ -5,6 +5,7 @@ use super::measures::{Flow, Named, Tally, TimeAverage};
 use super::station::{Place, Station};
 use super::window::{Stage, Window};
 use crate::recording::{Change, Witness};
+use crate::sim::Distribution;
 use crate::sim::{Calendar, Rng, Trials};
 use std::collections::VecDeque;
 use std::pin::Pin;
@@ -93,7 +94,9 @@ pub(super) struct Engine {
     /// The record of the run, if it is made for a picture.
     pub filming: Option<Box<Filming>>,
     replication: u64,
-    streams: Named<Rng>,
+    pub streams: Named<Rng>,
+    /// The first distribution that the model has sampled from each stream.
+    pub sampled: Vec<Distribution>,
     calendar: Calendar<usize>,
     ready: VecDeque<ProcessId>,
     slots: Vec<Slot>,
@@ -123,6 +126,7 @@ impl Engine {
             filming: None,
             replication,
             streams: Named::new(),
+            sampled: vec![],
             calendar: Calendar::new(),
             ready: VecDeque::new(),
             slots: vec![],

@@ -6,10 +6,12 @@ use super::filming::{self, Filming};
 use super::measures::{Measure, Named, Sample};
 use super::station::Station;
 use super::window::Stage;
+use crate::doubt::Doubt;
 use crate::interrupt;
 use crate::number::short;
 use crate::recording::{Recording, Site, Tape};
 use crate::sim::Trials;
+use crate::sim::steady::heavy_tail;
 use crate::watchdog::{ENDLESS, watched};
 use std::collections::BTreeMap;
 use std::mem::replace;
@@ -30,6 +32,9 @@ pub(super) struct Replication {
     pub span: f64,
     /// The increase in the number of processes from the first counted customer to the last.
     pub growth: f64,
+    /// Whether it stands for a steady state, and not for a fixed period.
+    pub is_steady: bool,
+    pub heavy_tail: Option<Doubt>,
 }
 
 pub(super) fn replication(trials: Trials, number: u64, model: &dyn Fn(Run)) -> Replication {
@@ -201,6 +206,11 @@ fn results(engine: &mut Engine) -> Replication {
     let is_bounded = !window.is_timed && window.stage == Stage::RunOut;
     let (first, last) = engine.population;
     let growth = if is_bounded { last as f64 - first as f64 } else { 0.0 };
+    let moment = if is_bounded && !engine.stations.items.is_empty() { 2 } else { 1 };
+    let draws = engine.steps.min(window.wanted().max(window.arrived) as u64) as f64
+        * window.trials.replications as f64;
+    let heavy_tail = engine.sampled.iter().find_map(|times| heavy_tail(times, moment, draws));
+
     let mut samples = BTreeMap::new();
     let mut add = |name: &str, (measure, sample)| {
         assert!(
@@ -220,5 +230,5 @@ fn results(engine: &mut Engine) -> Replication {
     for (name, gauge) in replace(&mut engine.gauges, Named::new()).into_pairs() {
         add(&name, (Measure::Mean, Sample::ratio(gauge.area_until(end), span)));
     }
-    Replication { samples, span, growth }
+    Replication { samples, span, growth, is_steady: is_bounded, heavy_tail }
 }

@@ -1,6 +1,8 @@
 //! What one replication measures: tallies of observations, and time averages.
 
 use crate::sim::Histogram;
+use crate::sim::pooled::{ByRank, Observations};
+use crate::sim::steady::Totals;
 
 /// A quantity that is measured under a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -62,26 +64,50 @@ pub(super) struct Tally {
     not_negative: Histogram,
     /// The absolute values of the negative observations.
     negative: Histogram,
+    pub totals: Totals,
+    /// Whether an observation is neither 0 nor 1. Otherwise the mean is a share.
+    pub has_amounts: bool,
 }
 
 impl Tally {
+    #[inline]
     pub fn record(&mut self, value: f64) {
         self.sum += value;
-        if value < 0.0 { self.negative.record(-value) } else { self.not_negative.record(value) }
-    }
-
-    pub fn count(&self) -> f64 {
-        (self.negative.len() + self.not_negative.len()) as f64
-    }
-
-    pub fn quantile(&self, p: f64) -> f64 {
-        // The least rank is above 0, because a histogram's 0-quantile is 0 and not its least value.
-        let (rank, below) = ((p * self.count()).max(0.5), self.negative.len() as f64);
-        if rank <= below {
-            -self.negative.quantile((below - rank).max(0.5) / below)
+        self.has_amounts |= value != 0.0 && value != 1.0;
+        if value < 0.0 {
+            self.negative.record(-value)
         } else {
-            self.not_negative.quantile((rank - below) / self.not_negative.len() as f64)
+            self.not_negative.record(value)
         }
+        self.totals.note(self.negative.len() + self.not_negative.len(), self.sum);
+    }
+}
+
+impl Observations for Tally {
+    fn count(&self) -> f64 {
+        self.negative.count() + self.not_negative.count()
+    }
+
+    fn above(&self, value: f64) -> f64 {
+        if value < 0.0 {
+            self.count() - self.negative.above(-value)
+        } else {
+            self.not_negative.above(value)
+        }
+    }
+
+    fn pooled(runs: &[&Self]) -> ByRank {
+        let (negative, others): (Vec<_>, Vec<_>) =
+            runs.iter().map(|run| (&run.negative, &run.not_negative)).unzip();
+        let below: f64 = negative.iter().map(|run| run.count()).sum();
+        let (negative, others) = (Histogram::pooled(&negative), Histogram::pooled(&others));
+        Box::new(move |rank| {
+            if rank <= below { -negative((below - rank).max(0.5)) } else { others(rank - below) }
+        })
+    }
+
+    fn resolution(value: f64) -> f64 {
+        Histogram::resolution(value)
     }
 }
 

@@ -155,7 +155,7 @@ impl Simulation {
         positive(PLACE, "mean gap", gaps.mean().min(f64::MAX));
         let source = async move {
             loop {
-                self.wait(self.sample(&name, &gaps)).await;
+                self.wait(self.0.with(PLACE, |engine| gaps.sample(engine.stream(&name)))).await;
                 self.start(PLACE, Some(&name), body());
             }
         };
@@ -259,7 +259,14 @@ impl Simulation {
     /// Draws a value of any distribution from the random stream called `stream`.
     #[track_caller]
     pub fn sample(self, stream: &str, distribution: &Distribution) -> f64 {
-        self.0.with("Simulation::sample", |engine| distribution.sample(engine.stream(stream)))
+        self.0.with("Simulation::sample", |engine| {
+            let known = engine.streams.items.len();
+            let value = distribution.sample(engine.stream(stream));
+            if engine.streams.items.len() > known {
+                engine.sampled.push(distribution.clone());
+            }
+            value
+        })
     }
 
     /// Adds an observation to the tally called `name`; see [`Statistics::mean`] and

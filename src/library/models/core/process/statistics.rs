@@ -1,11 +1,14 @@
 //! The results of a model of processes, as estimates over its replications.
 
 use super::executor::Replication;
-use super::measures::{Measure, Sample};
+use super::measures::{Measure, Sample, Tally};
 use crate::checks::fraction;
 use crate::columns::Columns;
+use crate::doubt::Doubt;
 use crate::number::short;
 use crate::sim::Estimate;
+use crate::sim::pooled;
+use crate::sim::steady::Trend;
 use std::collections::BTreeSet;
 use std::fmt;
 
@@ -13,7 +16,8 @@ use std::fmt;
 /// intervals. Each method takes the name of a resource, a class of customers, a tally or a gauge.
 /// At the end of a cell, it shows as a table.
 ///
-/// A method panics if nothing of that name has the measure, or if there are too few observations.
+/// A method panics if nothing of that name has the measure, or if there are no observations.
+/// Quantiles are those of all replications together.
 ///
 /// ```
 /// # use pillars_core::{process::Simulation, sim::Distribution, sim::Trials};
@@ -27,6 +31,7 @@ use std::fmt;
 #[derive(Clone)]
 pub struct Statistics {
     replications: Vec<Replication>,
+    doubts: Vec<Doubt>,
 }
 
 impl Statistics {
@@ -34,7 +39,8 @@ impl Statistics {
     #[track_caller]
     pub(super) fn of(replications: Vec<Replication>, customers: usize) -> Self {
         let growth = Estimate::of(&replications.iter().map(|it| it.growth).collect::<Vec<_>>());
-        let statistics = Self { replications };
+        let mut statistics = Self { replications, doubts: vec![] };
+        statistics.doubts = statistics.find_doubts();
         // At a load of 1 the population grows with the square root of the number of customers, and
         // above 1 in proportion to it. In a steady state it does not grow.
         if growth.low() > 0.0 && growth.mean > 5.0 + 0.5 * (customers as f64).sqrt() {
@@ -53,7 +59,35 @@ impl Statistics {
                 at.unwrap_or_default()
             );
         }
+        statistics.doubts().iter().for_each(Doubt::raise);
         statistics
+    }
+
+    /// Why the means may be further off than their intervals say.
+    pub fn doubts(&self) -> &[Doubt] {
+        &self.doubts
+    }
+
+    /// Runs are too short if the times in the system say so, of the name that has most of that time.
+    fn find_doubts(&self) -> Vec<Doubt> {
+        let stays = self.keys().into_iter().filter(|key| key.1 == Measure::TimeInSystem);
+        let total =
+            |samples: &[Option<&Sample>]| samples.iter().flatten().map(|it| it.sum).sum::<f64>();
+        let longest = stays
+            .map(|(name, of)| self.samples(name, of))
+            .max_by(|a, b| total(a).total_cmp(&total(b)));
+        let tallies = longest.into_iter().flatten().filter_map(|sample| sample?.tally.as_ref());
+        let short = Trend::of(tallies.map(|tally| &tally.totals)).doubt();
+
+        let is_steady = self.replications.iter().all(|it| it.is_steady);
+        let heavy_tail = self.replications.iter().find_map(|it| it.heavy_tail.clone());
+        heavy_tail.or(short.filter(|_| is_steady)).into_iter().collect()
+    }
+
+    /// How many events, such as rejections, come in one burst: about as many as customers are present.
+    fn burst(&self) -> f64 {
+        let present = self.keys().into_iter().filter(|key| key.1 == Measure::NumberInSystem);
+        1.0 + present.filter_map(|(name, of)| Some(self.pooled(name, of)?.mean)).fold(0.0, f64::max)
     }
 
     /// The mean time in a resource's queue, Wq, of the requests that got a server.
@@ -62,7 +96,7 @@ impl Statistics {
         self.estimate("Statistics::wait", resource, Measure::Wait)
     }
 
-    /// The `p`-quantile of that time, to within 0.4 %: use 0.99 for the 99th percentile.
+    /// The `p`-quantile of that time: use 0.99 for the 99th percentile.
     #[track_caller]
     pub fn wait_quantile(&self, resource: &str, p: f64) -> Estimate {
         self.estimate_quantile("Statistics::wait_quantile", resource, Measure::Wait, p)
@@ -76,7 +110,7 @@ impl Statistics {
         self.estimate("Statistics::time_in_system", name, Measure::TimeInSystem)
     }
 
-    /// The `p`-quantile of the time in the system, to within 0.4 %.
+    /// The `p`-quantile of the time in the system.
     #[track_caller]
     pub fn time_quantile(&self, name: &str, p: f64) -> Estimate {
         self.estimate_quantile("Statistics::time_quantile", name, Measure::TimeInSystem, p)
@@ -127,8 +161,7 @@ impl Statistics {
         self.estimate("Statistics::mean", name, Measure::Mean)
     }
 
-    /// The `p`-quantile of the values given to [`Simulation::record`](super::Simulation::record),
-    /// to within 0.4 %.
+    /// The `p`-quantile of the values given to [`Simulation::record`](super::Simulation::record).
     #[track_caller]
     pub fn quantile(&self, name: &str, p: f64) -> Estimate {
         self.estimate_quantile("Statistics::quantile", name, Measure::Mean, p)
@@ -137,6 +170,7 @@ impl Statistics {
     /// All means as a table. Shares of rejected and abandoned requests appear unless they are 0,
     /// and a measure without enough observations is NaN.
     pub fn columns(&self) -> Columns {
+        self.doubts.iter().for_each(Doubt::raise);
         let rows = self.rows();
         let names: Vec<&str> = rows.iter().map(|row| row.0).collect();
         let measures: Vec<&str> = rows.iter().map(|row| row.1.words()).collect();
@@ -181,12 +215,22 @@ impl Statistics {
             None => (0.0, if is_over_time { of.span } else { 0.0 }),
         });
         let parts: Vec<(f64, f64)> = parts.collect();
-        (parts.iter().filter(|part| part.1 > 0.0).count() >= 2).then(|| Estimate::of_parts(&parts))
+        if parts.iter().filter(|part| part.1 > 0.0).count() < 2 {
+            return None;
+        }
+
+        let is_yes_or_no =
+            |sample: &&Sample| sample.tally.as_ref().is_some_and(|it| !it.has_amounts);
+        let is_share = matches!(measure, Measure::Rejected | Measure::Abandoned)
+            || measure == Measure::Mean && samples.iter().flatten().all(is_yes_or_no);
+        let ratio = Estimate::of_ratio(&parts);
+        Some(if is_share { ratio.in_bursts(&parts, self.burst()) } else { ratio })
     }
 
     #[track_caller]
     fn estimate(&self, place: &str, name: &str, measure: Measure) -> Estimate {
         self.check_name(place, name, measure);
+        self.doubts.iter().for_each(Doubt::raise);
         let Some(estimate) = self.pooled(name, measure) else {
             panic!(
                 "{place}: {name:?} has no observations after the warm-up, or has them in only one \
@@ -199,24 +243,19 @@ impl Statistics {
     #[track_caller]
     fn estimate_quantile(&self, place: &str, name: &str, measure: Measure, p: f64) -> Estimate {
         fraction(place, p);
-        self.check_name(place, name, measure);
-        let needed = (1.0 / (1.0 - p) - 1e-6).ceil();
-        let mut quantiles = vec![];
-        for sample in self.samples(name, measure) {
-            let tally = sample.and_then(|sample| sample.tally.as_ref());
-            assert!(
-                sample.is_none() || tally.is_some(),
-                "{place}: {name:?} is a gauge, which has only a time average; use `mean`"
-            );
-            let count = tally.map_or(0.0, |tally| tally.count());
-            assert!(
-                count >= needed,
-                "{place}: the {p}-quantile needs at least {needed} observations of {name:?} in \
-                 each replication, but one has {count}; run longer"
-            );
-            quantiles.extend(tally.map(|tally| tally.quantile(p)));
-        }
-        Estimate::of(&quantiles)
+        // A quantile needs observations as the mean does, and shares its doubts.
+        self.estimate(place, name, measure);
+
+        let samples = self.samples(name, measure);
+        assert!(
+            samples.iter().flatten().all(|sample| sample.tally.is_some()),
+            "{place}: {name:?} is a gauge, which has only a time average; use `mean`"
+        );
+        let none = Tally::default();
+        pooled::quantile(
+            samples.iter().map(|sample| sample.and_then(|it| it.tally.as_ref()).unwrap_or(&none)),
+            p,
+        )
     }
 
     #[track_caller]

@@ -1,5 +1,7 @@
 //! Histograms of times, from which quantiles and tail probabilities are read.
 
+use super::pooled::{ByRank, Observations};
+
 /// The number of bins between two powers of two: a bin is at most 1/256 = 0.4 % wide.
 const BINS_PER_OCTAVE: u64 = 256;
 const SHIFT: u32 = 52 - BINS_PER_OCTAVE.trailing_zeros();
@@ -77,19 +79,8 @@ impl Histogram {
     /// Returns the `p`-quantile, the value that a share `p` of all values does not exceed, for 0 <=
     /// p < 1. `quantile(0.99)` is the 99th percentile.
     pub fn quantile(&self, p: f64) -> f64 {
-        let mut left = p * self.total as f64 - self.zeros as f64;
-        if left <= 0.0 {
-            return 0.0;
-        }
-        for (i, &count) in self.counts.iter().enumerate() {
-            let count = f64::from(count);
-            let (low, high) = (edge(self.first + i), edge(self.first + i + 1));
-            if left <= count {
-                return low + (high - low) * left / count;
-            }
-            left -= count;
-        }
-        edge(self.first + self.counts.len())
+        let counts = self.counts.iter().map(|count| f64::from(*count));
+        value_at(p * self.total as f64 - self.zeros as f64, self.first, counts)
     }
 
     /// Adds all values of another histogram, as if they had been recorded here.
@@ -131,6 +122,55 @@ impl Histogram {
         self.counts.resize(covered, 0);
         self.counts[bin - self.first] += 1;
     }
+}
+
+impl Observations for Histogram {
+    fn count(&self) -> f64 {
+        self.total as f64
+    }
+
+    fn above(&self, value: f64) -> f64 {
+        if self.is_empty() || value < 0.0 {
+            self.count()
+        } else {
+            self.exceeds(value) * self.count()
+        }
+    }
+
+    fn pooled(runs: &[&Self]) -> ByRank {
+        let filled = || runs.iter().filter(|run| !run.counts.is_empty());
+        let first = filled().map(|run| run.first).min().unwrap_or(0);
+        let end = filled().map(|run| run.first + run.counts.len()).max().unwrap_or(0);
+        // The counts of many runs may not fit into the integers of one.
+        let mut counts = vec![0.0; end - first];
+        for run in filled() {
+            for (sum, count) in counts[run.first - first..].iter_mut().zip(&run.counts) {
+                *sum += f64::from(*count);
+            }
+        }
+
+        let zeros: f64 = runs.iter().map(|run| run.zeros as f64).sum();
+        Box::new(move |rank| value_at(rank - zeros, first, counts.iter().copied()))
+    }
+
+    fn resolution(value: f64) -> f64 {
+        if value == 0.0 { 0.0 } else { edge(bin(value.abs()) + 1) - edge(bin(value.abs())) }
+    }
+}
+
+/// The value that has this rank among the positive ones, given the counts of the bins from `here` on.
+fn value_at(mut rank: f64, mut here: usize, counts: impl Iterator<Item = f64>) -> f64 {
+    if rank <= 0.0 {
+        return 0.0;
+    }
+    for count in counts {
+        if rank <= count {
+            return edge(here) + (edge(here + 1) - edge(here)) * rank / count;
+        }
+        rank -= count;
+        here += 1;
+    }
+    edge(here)
 }
 
 /// The bin of a positive value. The bits of a floating-point number are already a logarithm that is

@@ -19,10 +19,14 @@ pub mod integral;
 pub mod linear;
 pub mod output;
 mod phase;
+#[doc(hidden)]
+pub mod pooled;
 pub mod replicate;
 pub mod rng;
 mod seed;
 pub mod statistics;
+#[doc(hidden)]
+pub mod steady;
 
 pub use calendar::Calendar;
 pub use distribution::Distribution;

@@ -1,7 +1,9 @@
 //! Output analysis: where a long run reaches its steady state, and how precise its mean is.
 
+use super::steady::{BATCHES, Totals, Trend};
 use super::{Estimate, replicate};
 use crate::checks::{fraction, positive};
+use crate::doubt::{Cause, Doubt};
 use crate::sorting::sort_numbers;
 
 /// Returns how many observations to discard at the start of a long run, because the system has not
@@ -45,7 +47,7 @@ pub fn mser5(observations: &[f64]) -> usize {
 /// Estimates the mean of one long run, with a 95 % confidence interval, by the method of batch
 /// means (Conway, 1963). Observations of one run are correlated, so the run is cut into `batches`
 /// of equal length whose means count as independent. Each batch must be much longer than the time
-/// over which observations are correlated.
+/// over which observations are correlated; otherwise the estimate is in doubt.
 ///
 /// # Panics
 /// If there are fewer than 2 batches, or fewer observations than batches.
@@ -60,6 +62,7 @@ pub fn batch_means(observations: &[f64], batches: usize) -> Estimate {
     let each = observations.len() / batches;
     // Observations that do not fill a whole batch are dropped from the start of the run.
     let whole = &observations[observations.len() - each * batches..];
+    check_memory(whole, batches);
     let means = whole.chunks_exact(each).map(|batch| batch.iter().sum::<f64>() / each as f64);
     Estimate::of(&means.collect::<Vec<_>>())
 }
@@ -95,7 +98,8 @@ pub fn quantile_interval(observations: &[f64], p: f64) -> (f64, f64) {
 
 /// Runs replications until the mean is precise enough: until half the width of its 95 % confidence
 /// interval is at most `relative` times the mean. `replicate_until(0.01, 1000, |n| ...)` asks for 1
-/// %. It gives up after `most` replications. `one` gets the number of the replication, from 0 on,
+/// %. It gives up after `most` replications, with a doubt.
+/// `one` gets the number of the replication, from 0 on,
 /// and returns its result.
 ///
 /// The precision is checked after 10, 20, 40 and so on replications. Checking after each one would
@@ -117,11 +121,43 @@ pub fn replicate_until(relative: f64, most: usize, one: impl Fn(u64) -> f64 + Sy
         let done = values.len();
         values.extend(replicate(target - done, |replication| one(done as u64 + replication)));
         let estimate = Estimate::of(&values);
-        if estimate.half_width <= relative * estimate.mean.abs() || target == most {
+        let unseen = values.iter().all(|value| *value == 0.0).then(|| {
+let sentence = format!("All {target} runs gave 0, which does not rule out a rare event; use more or longer runs, or \
+                 `Estimate::with_bound`.");
+Doubt::new(Cause::FewObservations, sentence)
+});
+        let doubt = unseen.or_else(|| imprecise(estimate, relative));
+        if doubt.is_none() || target == most {
+            doubt.iter().for_each(Doubt::raise);
             return estimate;
         }
         target = most.min(2 * target);
     }
+}
+
+/// Raises a doubt if the batches of one run are too short to count as runs of their own.
+fn check_memory(observations: &[f64], batches: usize) {
+    // The trend then compares thirds of batches, where there are enough observations.
+    let length =
+        (BATCHES * observations.len() / (3 * batches)).max(BATCHES).min(observations.len());
+    let parts: Vec<Totals> = observations.chunks_exact(length).map(Totals::of).collect();
+    if length >= BATCHES && Trend::of(&parts).has_memory {
+        let sentence = "The batches are too short to be independent, so the interval is too narrow; use fewer \
+                        batches, or a longer run.";
+        Doubt::new(Cause::ShortRuns, sentence).raise();
+    }
+}
+
+/// The doubt about an estimate whose half width is still more than `relative` times its mean.
+#[doc(hidden)]
+pub fn imprecise(estimate: Estimate, relative: f64) -> Option<Doubt> {
+    (estimate.half_width > relative * estimate.mean.abs()).then(|| {
+        let sentence = format!(
+            "After {} runs, {estimate} is less precise than was asked for; allow more runs.",
+            estimate.n
+        );
+        Doubt::new(Cause::Imprecise, sentence)
+    })
 }
 
 #[cfg(test)]

@@ -1,8 +1,10 @@
 //! Independent replications, run in parallel on all processors. The results do not depend on the
 //! number of processors.
 
+use crate::doubt::{Doubt, with_doubts};
 use crate::progress::Task;
 use rayon::prelude::*;
+use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -136,6 +138,7 @@ fn run_counted(count: u64, job: Job) {
 
 fn run(count: u64, job: Job) {
     let first_failed = AtomicU64::new(u64::MAX);
+    let raised = Mutex::new(BTreeMap::new());
     (0..count).into_par_iter().for_each(|number| {
         if first_failed.load(Ordering::Relaxed) < number {
             // An earlier job has failed, so skip this one. This payload is never seen, because the panic of the lowest
@@ -144,13 +147,21 @@ fn run(count: u64, job: Job) {
         }
         let tried = catch_unwind(AssertUnwindSafe(|| {
             crate::interrupt::tick();
-            job(number);
+            let ((), doubts) = with_doubts(|| job(number));
+            if !doubts.is_empty()
+                && let Ok(mut raised) = raised.lock()
+            {
+                raised.insert(number, doubts);
+            }
         }));
         if let Err(panic) = tried {
             first_failed.fetch_min(number, Ordering::Relaxed);
             resume_unwind(panic);
         }
     });
+
+    // The caller gets the doubts in the order of the jobs, whichever threads have run them.
+    raised.into_inner().unwrap_or_default().values().flatten().for_each(Doubt::raise);
 }
 
 #[cfg(test)]

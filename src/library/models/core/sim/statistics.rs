@@ -7,6 +7,12 @@ use std::fmt;
 /// The confidence level of all intervals, 95 %.
 pub const CONFIDENCE: f64 = 0.95;
 
+/// The quantile of the normal distribution for that level.
+pub(super) const Z: f64 = 1.959_964;
+
+/// A count below this is too small for the normal approximation.
+pub(super) const FEW: f64 = 10.0;
+
 /// A simulated mean with its 95 % confidence interval, `mean` ± `half_width`.
 ///
 /// ```
@@ -53,7 +59,8 @@ impl Estimate {
     /// replications. Each pair holds the number of events of interest and the number of all events.
     /// The share is the total of the first numbers divided by the total of the second, so
     /// replications with more events have more weight. It is 0 if there are no events. The interval
-    /// is that of a ratio estimator (Cochran, Sampling Techniques, 1977, section 2.11).
+    /// is that of a ratio estimator (Cochran, Sampling Techniques, 1977, section 2.11). For a rare event, see
+    /// [`with_bound`](Self::with_bound).
     ///
     /// ```
     /// # use pillars_core::sim::Estimate;
@@ -65,6 +72,55 @@ impl Estimate {
     /// If there are fewer than 2 replications.
     #[track_caller]
     pub fn of_parts(parts: &[(f64, f64)]) -> Self {
+        let ratio = Self::of_ratio(parts);
+        let is_count =
+            |(part, all): &(f64, f64)| part.fract() == 0.0 && (0.0..=*all).contains(part);
+        let all: f64 = parts.iter().map(|(_, all)| all).sum();
+        if parts.iter().all(is_count) { ratio.with_bound(all / parts.len() as f64) } else { ratio }
+    }
+
+    /// Widens the interval of a share if fewer than ten events, or fewer than ten exceptions, were
+    /// seen. Each replication had so many independent `chances` for the event. The interval then
+    /// includes Wilson's score interval, so an event that no run saw gets an upper bound.
+    ///
+    /// ```
+    /// # use pillars_core::sim::Estimate;
+    /// // None of the 1,000 requests in each of four runs has failed.
+    /// let failed = Estimate::of(&[0.0; 4]).with_bound(1_000.0);
+    /// assert_eq!(failed.to_string(), "0.00000 ± 0.00096");
+    /// ```
+    #[must_use]
+    pub fn with_bound(self, chances: f64) -> Self {
+        let all = crate::checks::not_negative("Estimate::with_bound", "number of chances", chances)
+            * self.n as f64;
+        let rare = self.mean.min(1.0 - self.mean).max(0.0);
+        let events = rare * all;
+        if events >= FEW {
+            return self;
+        }
+
+        let spread = Z * (events * (1.0 - rare) + Z * Z / 4.0).sqrt();
+        let bound = (events + Z * Z / 2.0 + spread) / (all + Z * Z);
+        Self { half_width: self.half_width.max(bound - rare), ..self }
+    }
+
+    /// [`with_bound`](Self::with_bound), for the share of these `parts` if their events come in bursts of about this
+    /// size. If nearly every replication has seen events and exceptions, their spread is the better guide.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn in_bursts(self, parts: &[(f64, f64)], burst: f64) -> Self {
+        let mixed = parts.iter().filter(|(part, all)| 0.0 < *part && part < all).count();
+        let each = parts.iter().map(|(_, all)| all).sum::<f64>() / parts.len() as f64;
+        if mixed == parts.len() || mixed as f64 >= FEW {
+            self
+        } else {
+            self.with_bound((each / burst).max(1.0))
+        }
+    }
+
+    /// As [`of_parts`](Self::of_parts), for a ratio that is no share, such as waiting time per customer.
+    #[track_caller]
+    pub fn of_ratio(parts: &[(f64, f64)]) -> Self {
         let n = parts.len() as f64;
         let (part, all) = parts.iter().fold((0.0, 0.0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
         let ratio = if all == 0.0 { 0.0 } else { part / all };

@@ -131,7 +131,7 @@ impl AverageRunLength {
         let part = |of: fn(&(f64, bool, bool)) -> bool| -> Vec<f64> {
             all.iter().map(|run| f64::from(u8::from(of(run)))).collect()
         };
-        let silent = Estimate::of(&part(|run| run.2));
+        let silent = Estimate::of(&part(|run| run.2)).with_bound(1.0);
         let early = part(|run| run.1).iter().sum::<f64>() / runs as f64;
         sort_numbers(&mut lengths);
         RunLengths { mean, median: lengths[runs / 2], early, silent }

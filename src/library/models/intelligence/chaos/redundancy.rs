@@ -177,7 +177,7 @@ impl Redundancy {
             }
             outages as f64 / trials.customers as f64
         });
-        Estimate::of(&outages)
+        Estimate::of(&outages).with_bound(trials.customers as f64)
     }
 }
 

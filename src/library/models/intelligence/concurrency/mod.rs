@@ -19,6 +19,7 @@ mod theory;
 pub use limit::{ConcurrencyLimit, LimitWindow};
 use pillars_core::checks::{at_least, positive, several, within};
 use pillars_core::columns::Columns;
+use pillars_core::sim::pooled;
 use pillars_core::sim::{Distribution, Estimate, Trials, replicate};
 use run::{Client, Seen, run};
 use std::ops::Range;
@@ -240,7 +241,7 @@ impl Admission {
             LimitSurvey {
                 goodput: over(&|seen| seen.good / length),
                 latency: parts(&|seen| (seen.latency, seen.answers)),
-                p99: over(&|seen| seen.latencies.quantile(0.99)),
+                p99: pooled::quantile(runs.iter().map(|run| &run[client][0].latencies), 0.99),
                 rejected: parts(&|seen| (seen.rejected, seen.requests)),
                 limit: over(&|seen| seen.limit / length),
             }

@@ -81,7 +81,7 @@ impl Healing {
             },
             needless: among(|run| run.needless),
             again: among(|run| run.again),
-            overloaded: of(|run| f64::from(u8::from(run.overloaded))),
+            overloaded: of(|run| f64::from(u8::from(run.overloaded))).with_bound(1.0),
         }
     }
 

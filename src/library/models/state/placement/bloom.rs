@@ -184,7 +184,7 @@ impl BloomFilter {
             };
             (0..customers).filter(is_taken).count() as f64 / customers as f64
         });
-        Estimate::of(&rates)
+        Estimate::of(&rates).with_bound(trials.customers as f64)
     }
 }
 

@@ -214,7 +214,10 @@ impl QuorumSystem {
             }
             counts.map(|count| count as f64 / customers as f64)
         });
-        let of = |i: usize| Estimate::of(&shares.iter().map(|share| share[i]).collect::<Vec<_>>());
+        let of = |i: usize| {
+            Estimate::of(&shares.iter().map(|share| share[i]).collect::<Vec<_>>())
+                .with_bound(trials.customers as f64)
+        };
         AvailabilityEstimate { reads: of(0), writes: of(1), both: of(2) }
     }
 }

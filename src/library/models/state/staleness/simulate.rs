@@ -5,13 +5,14 @@ use super::sampler::Sampler;
 use super::wars::Wars;
 use pillars_core::checks::{fraction, not_negative};
 use pillars_core::sim::histogram::Recorder;
+use pillars_core::sim::pooled;
 use pillars_core::sim::{Estimate, Histogram, Rng, Trials, replicate};
 
 /// The results of a simulation of writes and reads, with confidence intervals.
 ///
 /// For each trial it keeps the time after which its read would have been consistent, so one run
 /// gives the results for all times. Times are stored in bins of at most 0.4 %. The intervals of
-/// times include the width of a bin, and probabilities are interpolated within a bin.
+/// times are at least a bin wide, and probabilities are interpolated within a bin.
 #[derive(Clone, Debug)]
 pub struct PbsRun {
     runs: Vec<Run>,
@@ -269,6 +270,7 @@ impl PbsRun {
     pub fn consistent(&self, t: f64) -> Estimate {
         not_negative("PbsRun::consistent", "time t after the commit", t);
         self.over(|run| 1.0 - run.fresh_after.exceeds(t))
+            .with_bound(self.runs[0].fresh_after.len() as f64)
     }
 
     /// The probability of consistency at each of these times, as pairs of time and probability for
@@ -289,7 +291,7 @@ impl PbsRun {
     #[track_caller]
     pub fn t_for(&self, p: f64) -> Estimate {
         fraction("PbsRun::t_for", p);
-        self.quantile(|run| run.fresh_after.quantile(p))
+        pooled::quantile(self.runs.iter().map(|run| &run.fresh_after), p)
     }
 
     /// The `p`-quantile of the read latency: the time within which a share `p` of reads is
@@ -300,7 +302,7 @@ impl PbsRun {
     #[track_caller]
     pub fn read_latency(&self, p: f64) -> Estimate {
         fraction("PbsRun::read_latency", p);
-        self.quantile(|run| run.reads.quantile(p))
+        pooled::quantile(self.runs.iter().map(|run| &run.reads), p)
     }
 
     /// The `p`-quantile of the write latency: the time within which a share `p` of writes is
@@ -311,15 +313,7 @@ impl PbsRun {
     #[track_caller]
     pub fn write_latency(&self, p: f64) -> Estimate {
         fraction("PbsRun::write_latency", p);
-        self.quantile(|run| run.writes.quantile(p))
-    }
-
-    fn quantile(&self, measure: impl Fn(&Run) -> f64) -> Estimate {
-        let estimate = self.over(measure);
-        // The histogram has 256 bins between successive powers of 2.
-        let bin =
-            if estimate.mean > 0.0 { estimate.mean.log2().floor().exp2() / 256.0 } else { 0.0 };
-        Estimate { half_width: estimate.half_width + bin, ..estimate }
+        pooled::quantile(self.runs.iter().map(|run| &run.writes), p)
     }
 
     fn over(&self, measure: impl Fn(&Run) -> f64) -> Estimate {

@@ -9,8 +9,9 @@ use super::roles::Roles;
 use super::states::States;
 use super::value::Value;
 use crate::cluster::Request;
-use crate::fuzz::{Fuzzer, Liveness};
+use crate::fuzz::{FaultKind, Fuzzer, Liveness};
 use crate::model_check::promises::{Marks, Promises};
+use pillars_core::sim::Rng;
 use std::any::{Any, TypeId};
 use std::sync::Arc;
 
@@ -95,7 +96,10 @@ impl Design {
     }
 
     pub fn promises_progress(&self) -> bool {
-        self.states_progress() || self.must_answer()
+        self.states_progress()
+            || self.must_answer()
+            || self.fuzzer.keeps_updates
+            || self.fuzzer.survives_partial_partitions
     }
 
     /// Whether progress is promised while the nodes that are down stay down, at the highest level of liveness.
@@ -120,6 +124,17 @@ impl Design {
             Some(menu) => menu(request.number()),
             None => self.object.calls(request.number()),
         }
+    }
+
+    /// Draws one of the calls for the request with a number, if there are any.
+    pub fn any_call(&self, number: usize, random: &mut Rng) -> Option<Value> {
+        let mut calls = self.calls(0, Request::numbered(number));
+        (!calls.is_empty()).then(|| calls.swap_remove(random.below(calls.len())))
+    }
+
+    /// Whether a read by settled nodes must show all acknowledged updates. A node that may restart may still have one.
+    pub fn must_show_updates(&self, are_all_up: bool) -> bool {
+        self.fuzzer.keeps_updates && (are_all_up || !self.fuzzer.allows(FaultKind::Restart))
     }
 
     pub fn broken_invariant(&self, states: &States) -> Option<Breach> {

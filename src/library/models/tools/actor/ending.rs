@@ -3,6 +3,7 @@
 use super::design::{Breach, EVERY_CALL};
 use super::step::{Action, Ending, Step};
 use super::world::{Call, World};
+use crate::cluster::KEPT;
 use crate::encoding::Data;
 use crate::fuzz::{ANSWERED, AVAILABLE, Consistency, Liveness, RECOVERS};
 use crate::model_check::promises::{Obligations, Premise, Promise, members};
@@ -138,7 +139,7 @@ impl World<'_> {
         let (node, (promise, what)) = unpaid?;
         // A run that ends is stuck only if something was still to happen.
         let mut at_rest = members(self.design.promises.at_rest());
-        let may_end = promise == Consistency::Eventual.name()
+        let may_end = [Consistency::Eventual.name(), KEPT].contains(&promise)
             || at_rest.any(|at| self.design.promises.all[at].name == promise);
         let how = if may_end && ending == Ending::Rest { "nothing more can happen" } else { &how };
         Some((node, (promise, format!("{how}, and {what}"))))
@@ -185,7 +186,7 @@ impl World<'_> {
             }
         };
         let broken = design.promises.all.iter().enumerate().find(is_broken).filter(|_| is_stated);
-        let Some((_, promise)) = broken else { return self.disagreement() };
+        let Some((_, promise)) = broken else { return self.disagreement().or_else(|| self.loss()) };
         let nodes = design.each_described(&self.states()).join("\n  ");
         let what = format!("the promise is not kept. The nodes are:\n  {nodes}");
         let latest = self.steps.last().map_or(0, |step| step.node);
@@ -206,6 +207,20 @@ impl World<'_> {
             (
                 other.node,
                 (model.name(), format!("{one} gets “{first}”, but {named} gets “{second}”")),
+            )
+        })
+    }
+
+    /// A read after the faults that misses an acknowledged update.
+    fn loss(&self) -> Option<(usize, Breach)> {
+        let (read, object) = (self.calls.last().filter(|it| it.is_new)?, &self.design.object);
+        let reply = read.answer.as_ref()?.as_ref()?;
+        let is_due = self.design.must_show_updates(self.nodes.iter().all(|node| node.is_up));
+        (is_due && object.misses_update(&self.ledger, read.request)?).then(|| {
+            let (call, reply) = (self.named(read), object.reply_text(reply));
+            (
+                read.node,
+                (KEPT, format!("{call} gets “{reply}”, which misses an acknowledged update")),
             )
         })
     }

@@ -51,7 +51,10 @@ impl<O: Service> System<O> {
         how: Walking,
     ) -> (usize, Option<Replay>) {
         let call = |number: usize, random: &mut Rng| {
-            Value::new((load.next)(Asking { client: 0, own: number, number, reads: 0.3 }, random))
+            Some(Value::new((load.next)(
+                Asking { client: 0, own: number, number, reads: 0.3 },
+                random,
+            )))
         };
         let Walking { seed, crashes, shortens, progress } = how;
         let walked = Walks { design: &self.design, call: &call, crashes, shortens }
@@ -61,7 +64,7 @@ impl<O: Service> System<O> {
 
     /// The system on the simulator, with these calls.
     pub(crate) fn under(&self, load: Load<O::Call>) -> Simulation<'_, O> {
-        Simulation { design: &self.design, load: Some(load) }
+        Simulation { design: &self.design, load: Some(load), menu: None }
     }
 }
 

@@ -1,6 +1,6 @@
 //! A system under the fuzzer.
 
-use super::design::{Design, EVERY_CALL};
+use super::design::{Design, EVERY_CALL, Menu};
 use super::interface::Service;
 use super::replay::Replay;
 use super::search::Stages;
@@ -9,8 +9,8 @@ use super::starved::Starved;
 use super::step::{Action, Step};
 use super::value::Value;
 use super::walk::{Walked, Walks};
-use crate::cluster::{Broken, FLOODS, RETURNS, Schedule};
-use crate::fuzz::{Lack, Mistake, ReplicaCheck, Shown, Tested};
+use crate::cluster::{Broken, FLOODS, RETURNS, Schedule, varied};
+use crate::fuzz::{Consistency, Lack, Mistake, ReplicaCheck, Shown, Tested};
 use pillars_core::sim::Rng;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -28,6 +28,9 @@ const EFFORT: usize = 200_000;
 const WALKED: usize = 120_000;
 const CRASHING: usize = 40_000;
 
+/// The most steps of all walks with varied calls.
+const VARIED: usize = 10_000;
+
 /// The most states of the model checker's narrow searches.
 const NARROW: usize = 150_000;
 
@@ -42,21 +45,34 @@ pub struct Fuzzed {
     counterexamples: Vec<Replay>,
     walks: (usize, usize),
     checks_progress: bool,
+    left_out: Option<String>,
 }
 
 impl Fuzzed {
     pub(super) fn of<O: Service>(design: &Arc<Design>, seed: u64) -> Self {
-        let (fuzzer, simulation) = (design.fuzzer.clone().seed(seed), Simulation::<O>::of(design));
+        let (fuzzer, simulation) =
+            (design.fuzzer.clone().seed(seed), Simulation::<O>::checked(design));
         let tested = fuzzer.test(&design.roles.sizes(), &simulation);
-        let call = |number: usize, random: &mut Rng| Value::new(O::next(number, 0.4, 1, random));
+        let call = |number: usize, random: &mut Rng| match design.menu {
+            Some(_) => design.any_call(number, random),
+            None => Some(Value::new(O::next(number, 0.4, 1, random))),
+        };
+        let varied =
+            |number: usize, random: &mut Rng| Some(Value::new(varied::<O>(number, 0.3, 1, random)));
         let walks = Walks { design, call: &call, crashes: true, shortens: true };
-        Self::completed(tested, &|schedule| simulation.steps(schedule), &walks, seed)
+        Self::completed(
+            tested,
+            &|schedule| simulation.steps(schedule),
+            [&walks, &Walks { call: &varied, ..walks }],
+            seed,
+        )
     }
 
     /// Adds the counterexamples, the walks, and what has never happened.
-    fn completed(tested: Tested, steps: Steps, walks: &Walks, seed: u64) -> Self {
-        let (Tested { mut check, shown, mut seen, successes }, design) = (tested, walks.design);
-        let mut counterexamples = vec![];
+    fn completed(tested: Tested, steps: Steps, [walks, varied]: [&Walks; 2], seed: u64) -> Self {
+        let (Tested { mut check, shown, mut seen, successes, left_out }, design) =
+            (tested, walks.design);
+        let (kinds, mut counterexamples) = (design.object.kinds(), vec![]);
         for (shown, mistake) in shown.iter().zip(&mut check.mistakes) {
             let steps = shown.as_ref().map(|it| showing(design, steps, it, &mistake.property));
             let steps = steps.unwrap_or_default();
@@ -72,6 +88,13 @@ impl Fuzzed {
                 |it: &&Broken| run.steps().len() < length && it.property == mistake.property;
             if let Some(broken) = run.broken().filter(|it| run.is_endless() || is_same(it)) {
                 mistake.what.clone_from(&broken.what);
+            }
+            if let Some(shown) = shown.as_ref().filter(|it| !it.calls.is_empty()) {
+                mistake.advise(if run.broken().is_some() {
+                    run.advice(&kinds)
+                } else {
+                    kinds.advice(&shown.calls, true)
+                });
             }
             counterexamples.push(run);
         }
@@ -91,14 +114,38 @@ impl Fuzzed {
             walked.found =
                 Stages::narrowly(design, effort * NARROW).and_then(|run| walks.timed(&run));
         }
+        let varies = kinds.varies && design.menu.is_none() && design.can_walk();
+        if check.mistakes.is_empty() && walked.found.is_none() && varies {
+            let more = varied.run(seed, effort * VARIED, &|| ());
+            (walked.count, walked.found) = (walked.count + more.count, more.found);
+        }
         let walks = (walked.count, usize::from(walked.found.is_some()));
         check.mistakes.extend(walked.found.as_ref().and_then(mistake_of));
         counterexamples.extend(walked.found);
         seen |= walked.seen;
         let gaps = design.gaps(seen, &successes);
         let doubt = gaps.empty.into_iter().next().map(|(_, why)| why);
+        let needs_reads =
+            design.fuzzer.keeps_updates || design.fuzzer.consistency == Consistency::Eventual;
+        let lists_reads =
+            |menu: &Menu| (0..16).flat_map(|it| menu(it)).any(|it| design.object.is_read(&it));
+        let is_blind = needs_reads && design.menu.as_ref().is_some_and(|menu| !lists_reads(menu));
+        let doubt = doubt
+            .or(is_blind
+                .then(|| "`calls` has no read by which the nodes can be compared".to_owned()));
         (check.never, check.doubt) = (gaps.never, doubt.or(check.doubt));
-        Self { check, counterexamples, walks, checks_progress: design.promises_progress() }
+        Self {
+            check,
+            counterexamples,
+            walks,
+            checks_progress: design.promises_progress(),
+            left_out,
+        }
+    }
+
+    /// Which kinds of call were not checked and why, as a clause such as "the protocol refuses “cas”".
+    pub fn left_out(&self) -> Option<&str> {
+        self.left_out.as_deref()
     }
 
     /// The run that shows the first mistake, or `None` if none was found.

@@ -2,7 +2,7 @@
 
 use super::design::Design;
 use crate::cluster::Seen;
-use crate::fuzz::{Successes, listed};
+use crate::fuzz::{PARTIAL, Successes, listed};
 use crate::model_check::promises::never_applied;
 
 #[derive(Clone, Default)]
@@ -41,6 +41,12 @@ impl Design {
         let never = empty.iter().map(|it| it.1.clone()).chain(self.unused_kinds(seen)).collect();
         if self.states_liveness && !self.object.has_clients() && self.promises.all.is_empty() {
             empty.push((EVERY_PROMISE, NO_PROGRESS.to_owned()));
+        }
+        if self.fuzzer.survives_partial_partitions
+            && !self.object.has_clients()
+            && self.promises.all.is_empty()
+        {
+            empty.push((PARTIAL, NO_PROGRESS.replace("liveness", "survives_partial_partitions")));
         }
         Gaps { never, empty }
     }

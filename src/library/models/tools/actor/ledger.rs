@@ -3,6 +3,7 @@
 use super::value::Value;
 use crate::cluster::Request;
 use crate::encoding::Data;
+use crate::fuzz::Fate;
 
 #[derive(Clone, Debug)]
 pub(super) enum Entry {
@@ -49,12 +50,17 @@ impl Ledger {
         })
     }
 
-    /// The calls so far, each with whether it has got a reply.
-    pub fn calls(&self) -> impl Iterator<Item = (&Value, bool)> {
+    /// The calls so far, each with its fate.
+    pub fn calls(&self) -> impl Iterator<Item = (&Value, Fate)> {
         self.entries.iter().enumerate().filter_map(|(at, (client, entry))| {
             let Entry::Invoked(_, _, call) = entry else { return None };
             let end = self.entries[at + 1..].iter().find(|(other, _)| other == client);
-            Some((call, matches!(end, Some((_, Entry::Returned(_))))))
+            let fate = match end {
+                Some((_, Entry::Returned(_))) => Fate::Replied,
+                Some((_, Entry::Failed)) => Fate::Refused,
+                _ => Fate::Unanswered,
+            };
+            Some((call, fate))
         })
     }
 

@@ -3,6 +3,7 @@
 use super::interface::Service;
 use super::ledger::{Entry, Ledger};
 use super::value::Value;
+use crate::cluster::{Kinds, Request, is_read, lost_update};
 use crate::consistency::History;
 use crate::fuzz::{Consistency, Undecided};
 use pillars_core::sim::Rng;
@@ -16,6 +17,11 @@ pub(super) trait Object: Send + Sync {
 
     /// A few calls that the workload generates for the request with this number: changes first, then reads.
     fn calls(&self, number: usize) -> Vec<Value>;
+    /// The varied calls for that request, which may refer to the `others`, and the reads.
+    fn varied(&self, number: usize, others: [usize; 2]) -> Vec<Value>;
+    fn kinds(&self) -> Kinds;
+    /// Whether the reply to a read misses an update that was acknowledged before the read began, if one was.
+    fn misses_update(&self, ledger: &Ledger, read: Request) -> Option<bool>;
 
     /// Whether a call is one of the reads by which nodes are compared.
     fn is_read(&self, call: &Value) -> bool;
@@ -54,7 +60,14 @@ impl<O: Service> Object for Typed<O> {
             let mut calls = O::read_all(8).into_iter().chain(tries.map(call));
             calls.find(|call| call.to_string() == text)
         };
-        O::parse(text).or_else(generated).map(Value::new)
+        let varied = || {
+            let pairs = (0..1_000_usize).flat_map(|number| {
+                [0, 1, 2, 3, number].map(move |back| (number, number.saturating_sub(back)))
+            });
+            let mut calls = pairs.flat_map(|(number, other)| O::varied(number, other, 0));
+            calls.find(|call| call.to_string() == text)
+        };
+        O::parse(text).or_else(generated).or_else(varied).map(Value::new)
     }
 
     fn calls(&self, number: usize) -> Vec<Value> {
@@ -70,8 +83,31 @@ impl<O: Service> Object for Typed<O> {
         calls.into_iter().map(Value::new).collect()
     }
 
+    fn varied(&self, number: usize, others: [usize; 2]) -> Vec<Value> {
+        let changes = others.into_iter().flat_map(|other| O::varied(number, other, 0));
+        let mut calls = vec![];
+        for call in changes.chain([O::next(number, 1.0, 1, &mut Rng::new(0, 0, "calls"))]) {
+            if !calls.contains(&call) {
+                calls.push(call);
+            }
+        }
+        calls.into_iter().map(Value::new).collect()
+    }
+
+    fn kinds(&self) -> Kinds {
+        Kinds::of::<O>()
+    }
+
+    fn misses_update(&self, ledger: &Ledger, read: Request) -> Option<bool> {
+        let began = ledger
+            .entries
+            .iter()
+            .position(|(_, it)| matches!(it, Entry::Invoked(request, ..) if *request == read));
+        began.and_then(|at| lost_update::<O>(&history::<O>(ledger), at as f64))
+    }
+
     fn is_read(&self, call: &Value) -> bool {
-        O::read_all(8).contains(&call.expect())
+        is_read::<O>(&call.expect())
     }
 
     fn violation(&self, consistency: Consistency, ledger: &Ledger) -> Option<String> {

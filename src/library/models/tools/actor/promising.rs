@@ -171,6 +171,43 @@ impl<O: Service> System<O> {
         self.changed(|design| design.answers_every_call = true)
     }
 
+    /// Promises that no acknowledged update is lost: once the nodes have settled, a read shows it, or an
+    /// update that did not end before it began. `Consistency::Eventual` alone promises only agreement,
+    /// which a store that ignores all writes has too.
+    ///
+    /// # Panics
+    /// If the system has no clients.
+    #[must_use]
+    #[track_caller]
+    pub fn keeps_updates(self) -> Self {
+        assert!(
+            O::HAS_CLIENTS,
+            "System::keeps_updates: the system has no clients; state an invariant instead"
+        );
+        self.changed(|design| design.fuzzer.keeps_updates = true)
+    }
+
+    /// Promises progress during a partial or asymmetric partition that lasts: one node cannot hear, cannot be
+    /// heard, or is cut off from one other node. Calls of each kind must then succeed at some node, and the
+    /// other promises of progress must be kept. Only [`fuzz`](System::fuzz) checks it, and it needs a role of
+    /// at least three nodes.
+    #[must_use]
+    pub fn survives_partial_partitions(self) -> Self {
+        self.changed(|design| design.fuzzer.survives_partial_partitions = true)
+    }
+
+    /// Assumes that clocks differ by at most so many milliseconds. The fuzzer then sets them up to that far
+    /// apart. They do not drift, and wall clocks jump only within the bound.
+    ///
+    /// # Panics
+    /// If the bound is negative or not finite.
+    #[must_use]
+    #[track_caller]
+    pub fn clock_skew(self, most: f64) -> Self {
+        let most = pillars_core::checks::not_negative("System::clock_skew", "bound", most);
+        self.without(FaultKind::ClockDrift).changed(|design| design.fuzzer.skew = Some(most))
+    }
+
     /// Sets the consistency model of the clients' history (default: linearizability, which for
     /// transactions is strict serializability).
     ///

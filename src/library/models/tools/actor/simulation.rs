@@ -5,17 +5,26 @@ use super::interface::Service;
 use super::simulated::simulate;
 use super::step::Step;
 use super::world::World;
-use crate::cluster::{Calls, Load, Outcome, Plan, Protocol, Scenario, Schedule, SpaceTime};
+use crate::cluster::{Calls, Load, Menu, Outcome, Plan, Protocol, Scenario, Schedule, SpaceTime};
 use std::sync::Arc;
 
 pub(crate) struct Simulation<'a, O: Service> {
     pub(super) design: &'a Arc<Design>,
     pub(super) load: Option<Load<O::Call>>,
+    pub(super) menu: Option<Menu<O::Call>>,
 }
 
 impl<'a, O: Service> Simulation<'a, O> {
     pub(super) const fn of(design: &'a Arc<Design>) -> Self {
-        Self { design, load: None }
+        Self { design, load: None, menu: None }
+    }
+
+    /// With the calls that the system lists for its checks.
+    pub(super) fn checked(design: &'a Arc<Design>) -> Self {
+        let menu = design.menu.clone().map(|menu| -> Menu<O::Call> {
+            Arc::new(move |number| menu(number).iter().map(|call| call.expect()).collect())
+        });
+        Self { menu, ..Self::of(design) }
     }
 
     /// The steps of a schedule without their times.
@@ -31,6 +40,7 @@ impl<'a, O: Service> Simulation<'a, O> {
         steps: Option<&mut Vec<Step>>,
     ) -> (Outcome<O>, SpaceTime, Option<Schedule>) {
         let mut calls = Calls::<O>::of(self.load.clone());
+        calls.menu.clone_from(&self.menu);
         simulate(self.design, plan, &mut calls, steps, None).with(calls)
     }
 }
@@ -38,6 +48,10 @@ impl<'a, O: Service> Simulation<'a, O> {
 impl<O: Service> Protocol<O> for Simulation<'_, O> {
     fn has_replicas(&self) -> bool {
         self.design.has_replicas()
+    }
+
+    fn has_menu(&self) -> bool {
+        self.menu.is_some()
     }
 
     fn owes(&self) -> bool {

@@ -49,9 +49,12 @@ const MOST: usize = 1000;
 /// | [`eventually_always`](System::eventually_always) | a condition comes to hold for good |
 /// | [`at_end`](System::at_end) | a condition holds when nothing more can happen |
 /// | [`answers_every_call`](System::answers_every_call) | calls in flight complete |
+/// | [`keeps_updates`](System::keeps_updates) | no acknowledged update is lost |
+/// | [`survives_partial_partitions`](System::survives_partial_partitions) | there is progress while some links of one node are cut |
 ///
 /// [`without`](System::without) rules out a kind of fault, [`at_most_down`](System::at_most_down)
-/// limits the crashes, and [`liveness`](System::liveness) says under which faults progress is due.
+/// limits the crashes, [`clock_skew`](System::clock_skew) bounds the clocks, and
+/// [`liveness`](System::liveness) says under which faults progress is due.
 ///
 /// ```
 /// # use pillars_tools::data;
@@ -197,9 +200,11 @@ impl<O: Service> System<O> {
         self
     }
 
-    /// Sets the calls among which the model checker and the player choose. `calls(n)` lists them for
-    /// the request with the number n, which makes a good unique value. By default they are a few
-    /// changes and reads of the object, on one key.
+    /// Sets the calls among which the fuzzer, the model checker and the player choose. `calls(n)` lists
+    /// them for the request with the number n, which makes a good unique value. A verdict names the kinds
+    /// that they omit. By default the checkers make every kind of call, and the player offers a few changes
+    /// and reads.
+    #[must_use]
     pub fn calls(mut self, calls: impl Fn(usize) -> Vec<O::Call> + Send + Sync + 'static) -> Self {
         let menu = move |number| calls(number).into_iter().map(Value::new).collect();
         Arc::make_mut(&mut self.design).menu = Some(Arc::new(menu));
@@ -215,7 +220,7 @@ impl<O: Service> System<O> {
     #[track_caller]
     #[inline(never)]
     pub fn simulate(&self, scenario: &Scenario, trials: Trials) -> ScenarioResults<O> {
-        let scenario = self.fitted("System::simulate", scenario).seed(trials.seed);
+        let scenario = self.fitted("System::simulate", scenario).reseeded(trials.seed);
         let simulation = Simulation::<O>::of(&self.design);
         let runs = replicate(trials.replications, |number| simulation.run(&scenario, number));
         ScenarioResults::of(&scenario, runs)
@@ -250,6 +255,7 @@ impl<O: Service> System<O> {
             "{place}: the scenario has {nodes} nodes, but the system has {0}; use Scenario::nodes({0})",
             roles.nodes()
         );
+        scenario.check_use::<O>();
         scenario.clone().roles(roles.sizes()).ordered(self.design.fuzzer.is_ordered())
     }
 

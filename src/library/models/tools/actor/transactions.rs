@@ -1,6 +1,6 @@
 //! The object of a store with transactions over several keys.
 
-use crate::cluster::{Workload, measured_here};
+use crate::cluster::{Workload, measured_here, unordered};
 use crate::consistency::{Hint, History, Specification, judged_here};
 use crate::encoded;
 use pillars_core::sim::Rng;
@@ -112,6 +112,11 @@ impl Workload for TransactionSpec {
         let written = if random.uniform() < reads { 0 } else { 1 + random.below(2) };
         let writes = both[..written].iter().map(|key| (*key, number as i64 + 1)).collect();
         Transaction { reads: both.into(), writes }
+    }
+
+    fn varied(number: usize, other: usize, key: u64) -> Vec<Transaction> {
+        let random = &mut Rng::new(number as u64, other as u64, "varied");
+        vec![Self::next(unordered(number) as usize - 1, 0.0, key + 1, random)]
     }
 
     fn read_all(keys: u64) -> Vec<Transaction> {

@@ -1,6 +1,7 @@
 //! The contents of the clients' requests and replies, and their history. The simulator knows a request only by its
 //! number.
 
+use super::kinds::{Menu, is_read, varied};
 use super::scenario::Scenario;
 use super::workload::Workload;
 use crate::consistency::History;
@@ -11,6 +12,9 @@ use std::sync::Arc;
 /// The most final changes, and the number of calls among which their kinds are looked for.
 pub(super) const CHANGES: usize = 3;
 const DRAWS: usize = 6;
+
+/// The number of requests in whose menus the final reads are looked for.
+const LISTED: usize = 16;
 
 /// The kind of a call, which is the first word of its text: "write" for "write k0 7". A transaction has several.
 pub(crate) fn kind_of(call: &str) -> String {
@@ -27,16 +31,17 @@ pub(crate) struct Mix {
     reads: f64,
     conditional: f64,
     keys: u64,
+    is_varied: bool,
 }
 
 impl Mix {
     /// The mix of a scenario, or of its reads or its other requests alone.
     pub(super) fn of(scenario: &Scenario, only_reads: Option<bool>) -> Self {
-        let Scenario { reads, conditional, keys, .. } = *scenario;
+        let Scenario { reads, conditional, keys, is_varied, .. } = *scenario;
         match only_reads {
-            None => Self { reads, conditional, keys },
-            Some(true) => Self { reads: 1.0, conditional: 0.0, keys },
-            Some(false) => Self { reads: 0.0, conditional, keys },
+            None => Self { reads, conditional, keys, is_varied },
+            Some(true) => Self { reads: 1.0, conditional: 0.0, keys, is_varied },
+            Some(false) => Self { reads: 0.0, conditional, keys, is_varied },
         }
     }
 }
@@ -55,8 +60,15 @@ pub(crate) trait Clients {
     /// Adds a change of each kind to the final requests, and returns their number. Clients have made `made` requests.
     fn final_changes(&mut self, made: usize, keys: u64, has_conditional: bool) -> usize;
 
-    /// A client invokes the request of the workload that has this number.
-    fn invoke(&mut self, client: usize, number: usize, mix: Mix, random: &mut Rng, now: f64);
+    /// A client invokes the request of the workload that has this number. Returns whether there is one.
+    fn invoke(
+        &mut self,
+        client: usize,
+        number: usize,
+        mix: Mix,
+        random: &mut Rng,
+        now: f64,
+    ) -> bool;
 
     /// A client invokes the final request with this index.
     fn invoke_final(&mut self, client: usize, index: usize, now: f64);
@@ -98,6 +110,8 @@ pub(crate) struct Calls<O: Workload> {
     /// The requests that read the whole object, and then the final changes.
     finals: Vec<O::Call>,
     load: Option<Load<O::Call>>,
+    /// The only calls that clients may make, if a system lists them.
+    pub menu: Option<Menu<O::Call>>,
 }
 
 impl<O: Workload> Calls<O> {
@@ -106,12 +120,22 @@ impl<O: Workload> Calls<O> {
     }
 
     pub fn of(load: Option<Load<O::Call>>) -> Self {
-        Self { history: History::new(), replies: VecDeque::new(), finals: vec![], load }
+        Self { history: History::new(), replies: VecDeque::new(), finals: vec![], load, menu: None }
     }
 
     pub fn call(&self, request: usize) -> O::Call {
         self.history.operations()[request].call.clone()
     }
+}
+
+/// One of these calls, which is a read in the share `reads` of all cases if they allow it.
+fn chosen<O: Workload>(calls: Vec<O::Call>, reads: f64, random: &mut Rng) -> Option<O::Call> {
+    let wants_read = random.uniform() < reads;
+    let (wanted, others): (Vec<_>, Vec<_>) =
+        calls.into_iter().partition(|it| is_read::<O>(it) == wants_read);
+    let mut calls = if wanted.is_empty() { others } else { wanted };
+    let at = if calls.len() > 1 { random.below(calls.len()) } else { 0 };
+    (!calls.is_empty()).then(|| calls.swap_remove(at))
 }
 
 impl<O: Workload> Clients for Calls<O> {
@@ -125,6 +149,14 @@ impl<O: Workload> Clients for Calls<O> {
 
     fn final_reads(&mut self, keys: u64) -> usize {
         self.finals = self.load.as_ref().map_or_else(|| O::read_all(keys), |it| it.finals.clone());
+        if let Some(menu) = &self.menu {
+            self.finals.clear();
+            for call in (0..LISTED).flat_map(|number| menu(number)) {
+                if !self.finals.contains(&call) && is_read::<O>(&call) {
+                    self.finals.push(call);
+                }
+            }
+        }
         self.finals.len()
     }
 
@@ -132,9 +164,10 @@ impl<O: Workload> Clients for Calls<O> {
         let (random, mut kinds) = (&mut Rng::new(0, made as u64, "changes"), vec![]);
         for draw in 0..DRAWS {
             let number = made + kinds.len();
-            let call = match has_conditional && draw == 0 {
-                true => O::conditional(number, keys, random),
-                false => Some(O::next(number, 0.0, keys, random)),
+            let call = match &self.menu {
+                Some(menu) => chosen::<O>(menu(number), 0.0, random).filter(|it| !is_read::<O>(it)),
+                None if has_conditional && draw == 0 => O::conditional(number, keys, random),
+                None => Some(O::next(number, 0.0, keys, random)),
             };
             let Some(call) = call.filter(|_| kinds.len() < CHANGES) else { continue };
             let kind = kind_of(&call.to_string());
@@ -146,17 +179,27 @@ impl<O: Workload> Clients for Calls<O> {
         kinds.len()
     }
 
-    fn invoke(&mut self, client: usize, number: usize, mix: Mix, random: &mut Rng, now: f64) {
-        if let Some(load) = &self.load {
+    fn invoke(
+        &mut self,
+        client: usize,
+        number: usize,
+        mix: Mix,
+        random: &mut Rng,
+        now: f64,
+    ) -> bool {
+        let call = if let Some(load) = &self.load {
             let own = self.history.operations().iter().filter(|it| it.process == client).count();
-            let call = (load.next)(Asking { client, own, number, reads: mix.reads }, random);
-            self.history.invoke(client, call, now);
-            return;
-        }
-        let is_conditional = mix.conditional > 0.0 && random.uniform() < mix.conditional;
-        let call = if is_conditional { O::conditional(number, mix.keys, random) } else { None };
-        let call = call.unwrap_or_else(|| O::next(number, mix.reads, mix.keys, random));
-        self.history.invoke(client, call, now);
+            Some((load.next)(Asking { client, own, number, reads: mix.reads }, random))
+        } else if let Some(menu) = &self.menu {
+            chosen::<O>(menu(number), mix.reads, random)
+        } else if mix.is_varied {
+            Some(varied::<O>(number, mix.reads, mix.keys, random))
+        } else {
+            let is_conditional = mix.conditional > 0.0 && random.uniform() < mix.conditional;
+            let call = if is_conditional { O::conditional(number, mix.keys, random) } else { None };
+            Some(call.unwrap_or_else(|| O::next(number, mix.reads, mix.keys, random)))
+        };
+        call.map(|call| self.history.invoke(client, call, now)).is_some()
     }
 
     fn invoke_final(&mut self, client: usize, index: usize, now: f64) {

@@ -3,14 +3,12 @@
 
 use super::outcome::{Asked, Outcome};
 use super::property::Broken;
-use crate::consistency::{ConsistencyChecker, Specification, Verdict};
-use std::ops::Range;
+use crate::consistency::{ConsistencyChecker, End, Operation, Specification, Verdict};
 
 /// The measures of one run that do not depend on the type of its object.
 #[derive(Clone, Debug)]
 pub struct Facts {
-    /// For each operation: its node, its start time, and its latency if it was answered.
-    operations: Vec<(Asked, f64, Option<f64>)>,
+    pub(super) requests: Vec<Timed>,
     /// The number of stale reads and of all reads. Likewise, `lost` counts lost changes and all acknowledged changes.
     pub(super) stale: (usize, usize),
     pub(super) lost: (usize, usize),
@@ -22,6 +20,18 @@ pub struct Facts {
     pub(super) messages: (u64, usize),
 }
 
+/// A request, as its client has seen it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Timed {
+    pub asked: Asked,
+    pub client: usize,
+    pub sent: f64,
+    /// The time until the answer, the refusal or the timeout.
+    pub waited: f64,
+    pub is_answered: bool,
+    pub has_timed_out: bool,
+}
+
 impl Facts {
     /// Checks a run for linearizability, and measures it. `stale` and `lost` are counted by its workload.
     pub(super) fn of<O: Specification + Default>(
@@ -29,13 +39,18 @@ impl Facts {
         stale: (usize, usize),
         lost: (usize, usize),
     ) -> (Verdict, Self) {
-        let latency = |operation: &crate::consistency::Operation<O::Call, O::Reply>| {
-            operation.reply().map(|_| operation.ended - operation.invoked)
+        let timed = |(it, asked): (&Operation<O::Call, O::Reply>, &Asked)| Timed {
+            asked: *asked,
+            client: it.process,
+            sent: it.invoked,
+            waited: if it.end.is_some() { it.ended - it.invoked } else { 0.0 },
+            is_answered: it.reply().is_some(),
+            has_timed_out: matches!(it.end, Some(End::TimedOut)),
         };
         let operations = run.history.operations().iter().zip(&run.asked);
         let verdict = ConsistencyChecker::new().check(&O::default(), &run.history);
         let facts = Self {
-            operations: operations.map(|(it, asked)| (*asked, it.invoked, latency(it))).collect(),
+            requests: operations.map(timed).collect(),
             stale,
             lost,
             converged: converged(run),
@@ -43,29 +58,6 @@ impl Facts {
             messages: (run.messages.0, run.history.len()),
         };
         (verdict, facts)
-    }
-
-    /// Counts the requests that clients sent to these nodes in the periods `during`. Returns the number of requests
-    /// that were answered before the timeout, and the number of all requests.
-    pub(super) fn answered(&self, nodes: &[usize], during: &[Range<f64>]) -> (usize, usize) {
-        let of = self.of_clients(nodes, during);
-        of.fold((0, 0), |(answered, all), it| (answered + usize::from(it.is_some()), all + 1))
-    }
-
-    /// The latencies of the answered requests to these nodes in the periods `during`, in milliseconds.
-    pub(super) fn latencies(&self, nodes: &[usize], during: &[Range<f64>]) -> Vec<f64> {
-        self.of_clients(nodes, during).flatten().collect()
-    }
-
-    fn of_clients<'a>(
-        &'a self,
-        nodes: &'a [usize],
-        during: &'a [Range<f64>],
-    ) -> impl Iterator<Item = Option<f64>> + 'a {
-        self.operations.iter().filter_map(move |(asked, invoked, latency)| {
-            let is_in_time = during.iter().any(|it| it.contains(invoked));
-            (!asked.is_final && nodes.contains(&asked.node) && is_in_time).then_some(*latency)
-        })
     }
 }
 

@@ -27,6 +27,11 @@ pub(crate) trait Protocol<O: Workload>: Sync {
         false
     }
 
+    /// Whether the protocol lists the calls of its clients.
+    fn has_menu(&self) -> bool {
+        false
+    }
+
     /// Whether a part of a run keeps to what the protocol assumes about the order of messages and timers.
     fn admits(&self, _schedule: &Schedule) -> bool {
         true

@@ -1,5 +1,6 @@
 //! The calls on registers that a workload makes, and the stale reads and lost writes in their history.
 
+use super::kinds::unordered;
 use crate::consistency::{History, MultiValueReply, RegisterAccess, RegisterCall, RegisterReply};
 use pillars_core::sim::Rng;
 use std::collections::BTreeMap;
@@ -18,6 +19,15 @@ pub(super) fn compare_and_set(number: usize, random: &mut Rng) -> RegisterCall {
     let (value, distance) = (number as i64 + 1, [1, 1, 2, 3][random.below(4)]);
     let expected = if random.below(2) == 0 { value - distance } else { value + distance };
     RegisterCall::CompareAndSet(expected, value)
+}
+
+/// A write, and a compare-and-set that expects the value of another request.
+pub(super) fn varied_changes(number: usize, other: usize) -> [RegisterCall; 2] {
+    let expected = unordered(if other == number { number + 1 } else { other });
+    [
+        RegisterCall::Write(unordered(number)),
+        RegisterCall::CompareAndSet(expected, unordered(number)),
+    ]
 }
 
 /// The replies that a call to a register might get: for a read, the values written to its key, the latest first.
@@ -46,6 +56,8 @@ pub(super) fn register_replies<C: RegisterAccess>(
 #[derive(Default)]
 pub(super) struct Key {
     writes: Vec<(i64, f64, Option<f64>)>,
+    /// For each value, the latest end of a write of it.
+    ends: BTreeMap<i64, f64>,
     /// The answered reads, each with its value, its start time and its end time.
     reads: Vec<(Option<i64>, f64, f64)>,
 }
@@ -73,11 +85,16 @@ pub(super) fn by_key<C: RegisterAccess, R>(
     for operation in history.operations() {
         let (key, call) = operation.call.access();
         let key = keys.entry(key).or_default();
+        if let RegisterCall::CompareAndSet(_, value) = call {
+            key.ends.insert(value, f64::INFINITY);
+        }
         if let RegisterCall::Write(value) = call
             && !operation.has_failed()
         {
             let end = operation.reply().map(|_| operation.ended);
             key.writes.push((value, operation.invoked, end));
+            let latest = key.ends.entry(value).or_insert(f64::NEG_INFINITY);
+            *latest = latest.max(end.unwrap_or(f64::INFINITY));
         }
     }
     for operation in history.operations() {
@@ -96,8 +113,7 @@ impl Key {
     /// because such a write may take effect at any later time.
     fn ended(&self, value: Option<i64>) -> f64 {
         let Some(value) = value else { return f64::NEG_INFINITY };
-        let write = self.writes.iter().find(|(other, ..)| *other == value);
-        write.and_then(|(.., end)| *end).unwrap_or(f64::INFINITY)
+        self.ends.get(&value).copied().unwrap_or(f64::INFINITY)
     }
 
     /// Whether a value had been overwritten before the time `began`: another write started after the value's write had

@@ -3,12 +3,14 @@
 use super::facts::Facts;
 use super::outcome::Outcome;
 use super::property::Broken;
+use super::requests::Requests;
 use super::scenario::Scenario;
 use super::workload::Workload;
 use crate::consistency::Verdict;
 use pillars_core::checks::fraction;
+use pillars_core::doubt::{Cause, Doubt, with_doubts};
 use pillars_core::sim::Estimate;
-use pillars_core::sorting::{SharedSort as _, sort_numbers};
+use pillars_core::sorting::SharedSort as _;
 use std::ops::{Deref, Range};
 
 /// The results of many runs of one [`Scenario`], each checked for linearizability. Its measures,
@@ -36,11 +38,13 @@ pub struct Measured {
     scenario: Scenario,
     facts: Vec<Facts>,
     verdicts: Vec<Verdict>,
+    doubts: Vec<Doubt>,
 }
 
 impl<O: Workload> ScenarioResults<O> {
     pub(crate) fn of(scenario: &Scenario, runs: Vec<Outcome<O>>) -> Self {
-        let measured = Measured::of(scenario, O::judged(&runs));
+        let ((), doubts) = with_doubts(|| scenario.check_use::<O>());
+        let measured = Measured::of(scenario, O::judged(&runs), doubts);
         Self { runs, measured }
     }
 
@@ -65,9 +69,36 @@ impl<O: Workload> Deref for ScenarioResults<O> {
 }
 
 impl Measured {
-    fn of(scenario: &Scenario, judged: Vec<(Verdict, Facts)>) -> Self {
-        let (verdicts, facts) = judged.into_iter().unzip();
-        Self { scenario: scenario.clone(), facts, verdicts }
+    fn of(scenario: &Scenario, judged: Vec<(Verdict, Facts)>, mut doubts: Vec<Doubt>) -> Self {
+        let (verdicts, facts): (_, Vec<Facts>) = judged.into_iter().unzip();
+        doubts.iter().for_each(Doubt::raise);
+
+        let is_silent = |run: &&Facts| {
+            let mut requests = run.requests.iter().filter(|it| !it.asked.is_final).peekable();
+            run.broken.is_none() && requests.peek().is_some() && requests.all(|it| !it.is_answered)
+        };
+        let silent = facts.iter().filter(is_silent).count();
+        if 2 * silent > facts.len() {
+            let sentence = format!(
+                "No request was answered in {silent} of the {} runs, so they say nothing about consistency; raise \
+                 the `timeout`, or shorten the faults.",
+                facts.len()
+            );
+            doubts.push(Doubt::new(Cause::NothingAnswered, sentence));
+        }
+
+        Self { scenario: scenario.clone(), facts, verdicts, doubts }
+    }
+
+    /// Why the measures of these runs may mislead. A single measure can have a doubt of its own.
+    pub fn doubts(&self) -> &[Doubt] {
+        &self.doubts
+    }
+
+    /// The runs, for a measure of consistency, which shares their doubts.
+    fn facts(&self) -> &[Facts] {
+        self.doubts.iter().for_each(Doubt::raise);
+        &self.facts
     }
 
     /// The number of runs.
@@ -82,6 +113,7 @@ impl Measured {
     }
 
     fn first_violation(&self) -> Option<usize> {
+        self.doubts.iter().for_each(Doubt::raise);
         self.verdicts.iter().position(|verdict| matches!(verdict, Verdict::Violation(_)))
     }
 
@@ -101,7 +133,8 @@ impl Measured {
             self.undecided(),
             self.count()
         );
-        Estimate::of(&judged)
+        self.doubts.iter().for_each(Doubt::raise);
+        Estimate::of(&judged).with_bound(1.0)
     }
 
     /// The number of runs whose history the checker could not decide within its limit, because too
@@ -128,19 +161,17 @@ impl Measured {
     #[track_caller]
     pub fn availability(&self, nodes: &[usize]) -> Estimate {
         self.check("ScenarioResults::availability", nodes);
-        let during = self.troubled();
-        let counts: Vec<(usize, usize)> =
-            self.facts.iter().map(|run| run.answered(nodes, &during)).collect();
+        let requests = Requests::of(&self.scenario, &self.facts, nodes, self.troubled());
         assert!(
-            counts.iter().any(|(_, all)| *all > 0),
+            !requests.is_empty(),
             "ScenarioResults::availability: nobody asked at these nodes in that time; let the clients run \
              longer or wait for less time, or ask at other nodes"
         );
-        parts(counts.into_iter())
+        requests.availability()
     }
 
     /// The `p`-quantile of the response times at these nodes, in milliseconds: `latency(&[0], 0.99)` is the time within
-    /// which 99 % of the answers came. It is the mean over the runs. Only requests that were sent during a fault count,
+    /// which 99 % of the answers came. All runs are pooled. Only requests that were sent during a fault count,
     /// or all requests if the scenario has no faults.
     ///
     /// # Panics
@@ -151,19 +182,20 @@ impl Measured {
         const PLACE: &str = "ScenarioResults::latency";
         self.check(PLACE, nodes);
         fraction(PLACE, p);
-        let during = self.troubled();
-        self.over(PLACE, |run| {
-            let mut latencies = run.latencies(nodes, &during);
-            sort_numbers(&mut latencies);
-            let rank = (p * latencies.len() as f64) as usize;
-            latencies.get(rank).copied()
-        })
+        let requests = Requests::of(&self.scenario, &self.facts, nodes, self.troubled());
+        let Some(latency) = requests.latency(p) else {
+            panic!(
+                "{PLACE}: fewer than 2 runs have something to measure, because too few requests were answered; let \
+                 the clients run longer, raise their timeout, or ask at other nodes"
+            )
+        };
+        latency
     }
 
     /// The share of answered reads that returned a value which had been overwritten before the read
     /// began, from 0 to 1, over all runs.
     pub fn stale_reads(&self) -> Estimate {
-        parts(self.facts.iter().map(|run| run.stale))
+        self.share("read of a register", |run| run.stale)
     }
 
     /// Whether stale reads were counted. They are for registers and key-value stores, but not for
@@ -175,7 +207,13 @@ impl Measured {
     /// The share of acknowledged changes that were lost, from 0 to 1, over all runs. A change is
     /// lost if no final read shows it or a later change that replaced it.
     pub fn lost(&self) -> Estimate {
-        parts(self.facts.iter().map(|run| run.lost))
+        let has_looked =
+            |run: &Facts| run.requests.iter().any(|it| it.asked.is_final && it.is_answered);
+        if !self.facts().iter().any(has_looked) {
+            let sentence = "No final read was answered, so no loss could be seen; raise `settling` or the `timeout`.";
+            Doubt::new(Cause::NothingAnswered, sentence).raise();
+        }
+        self.share("change", |run| run.lost)
     }
 
     /// The share of runs at whose end all nodes returned the same values, from 0 to 1. Nodes that
@@ -183,13 +221,14 @@ impl Measured {
     /// run that ended early at a violated safety property.
     pub fn converged(&self) -> Estimate {
         let agrees = |run: &Facts| run.converged && run.broken.is_none();
-        self.over("ScenarioResults::converged", |run| Some(f64::from(u8::from(agrees(run)))))
+        self.doubts.iter().for_each(Doubt::raise);
+        self.share_of_runs(agrees)
     }
 
     /// The share of runs in which all safety properties of the protocol held
     /// ([`Replica::properties`](super::Replica::properties)), from 0 to 1.
     pub fn safe(&self) -> Estimate {
-        self.over("ScenarioResults::safe", |run| Some(f64::from(u8::from(run.broken.is_none()))))
+        self.share_of_runs(|run| run.broken.is_none())
     }
 
     /// The number of runs in which all safety properties held.
@@ -204,7 +243,8 @@ impl Measured {
 
     /// The number of messages per request, over all runs.
     pub fn messages(&self) -> Estimate {
-        parts(self.facts.iter().map(|run| (run.messages.0 as usize, run.messages.1)))
+        let parts = self.facts.iter().map(|run| (run.messages.0 as f64, run.messages.1 as f64));
+        Estimate::of_ratio(&parts.collect::<Vec<_>>())
     }
 
     /// The periods in which there was a fault, in milliseconds and in order of time. Without faults
@@ -240,19 +280,21 @@ impl Measured {
     }
 
     #[track_caller]
-    fn over(&self, place: &str, measure: impl Fn(&Facts) -> Option<f64>) -> Estimate {
-        let values: Vec<f64> = self.facts.iter().filter_map(measure).collect();
-        assert!(
-            values.len() >= 2,
-            "{place}: fewer than 2 runs have something to measure; let the clients run longer, or \
-             ask at other nodes"
-        );
-        Estimate::of(&values)
+    fn share_of_runs(&self, is: impl Fn(&Facts) -> bool) -> Estimate {
+        Estimate::of(&self.facts.iter().map(|run| f64::from(is(run))).collect::<Vec<_>>())
+            .with_bound(1.0)
     }
-}
 
-/// Estimates a ratio from the counts of all runs together, because a single run may have too few cases.
-fn parts(counts: impl Iterator<Item = (usize, usize)>) -> Estimate {
-    let parts: Vec<(f64, f64)> = counts.map(|(part, all)| (part as f64, all as f64)).collect();
-    Estimate::of_parts(&parts)
+    /// Estimates a share of one kind of `call` from all runs together, because a single run may have too few.
+    fn share(&self, call: &str, count: fn(&Facts) -> (usize, usize)) -> Estimate {
+        let parts: Vec<_> =
+            self.facts().iter().map(count).map(|(part, all)| (part as f64, all as f64)).collect();
+        if parts.iter().all(|(_, all)| *all == 0.0) {
+            let sentence = format!(
+                "No {call} was answered, so their share is unknown; check `reads` and the `timeout`."
+            );
+            Doubt::new(Cause::NothingAnswered, sentence).raise();
+        }
+        Estimate::of_parts(&parts)
+    }
 }

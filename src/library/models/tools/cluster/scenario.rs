@@ -5,6 +5,7 @@ use super::faults::{Attack, Fault, Jump, between};
 use super::pace::Pace;
 use super::setting::Setting;
 use super::swarm::Swarm;
+use super::unused::Origin;
 use pillars_core::checks::{positive, probability};
 use pillars_core::sim::Distribution;
 use std::ops::Range;
@@ -84,6 +85,11 @@ pub struct Scenario {
     /// The factors of latencies and syncs, and of the adversaries' times.
     pub(super) pace: Pace,
     pub(crate) measures_timers: bool,
+    /// Whether clients make calls of every kind, with values in no order.
+    pub(crate) is_varied: bool,
+    /// Whether its cuts last beyond the end of the run.
+    pub(crate) stays_cut: bool,
+    pub(super) origin: Origin,
 }
 
 impl Scenario {
@@ -134,6 +140,9 @@ impl Scenario {
             is_ordered: false,
             pace: Pace::PLAIN,
             measures_timers: false,
+            is_varied: false,
+            stays_cut: false,
+            origin: Origin::default(),
         }
     }
 
@@ -150,10 +159,11 @@ impl Scenario {
     /// # Panics
     /// If a node is named twice or left out, or if there is no such node.
     #[track_caller]
-    pub fn regions(self, regions: &[&[usize]], far: Distribution) -> Self {
+    pub fn regions(mut self, regions: &[&[usize]], far: Distribution) -> Self {
         self.each_once("Scenario::regions", regions);
         let region = |node| regions.iter().position(|region| region.contains(&node));
         let of = (0..self.nodes).map(|node| region(node).unwrap_or_default() as u16).collect();
+        self.origin.replaces_regions = self.regions.is_some();
         Self { regions: Some((of, far)), ..self }
     }
 
@@ -249,7 +259,7 @@ impl Scenario {
 
     /// Sets the seed of all random numbers (default: 1).
     pub fn seed(self, seed: u64) -> Self {
-        Self { seed, ..self }
+        Self { seed, origin: Origin { has_seed: true, ..self.origin }, ..self }
     }
 
     /// Adds a network partition for a period in milliseconds: nodes in different groups cannot
@@ -396,7 +406,7 @@ impl Scenario {
 
     /// Sets how long an actor's `sync` takes, in milliseconds (default: exponential with mean 1 ms).
     pub fn disk(self, sync: Distribution) -> Self {
-        Self { disk: sync, ..self }
+        Self { disk: sync, origin: Origin { has_disk: true, ..self.origin }, ..self }
     }
 
     /// The same scenario without any faults, message loss, duplicated messages or clock errors, as

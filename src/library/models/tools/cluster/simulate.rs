@@ -17,12 +17,16 @@ impl Scenario {
         replica: impl Fn(usize) -> R,
         run: u64,
     ) -> (Outcome<R::Object>, SpaceTime) {
+        self.check_use::<R::Object>();
+        self.check_without_disks();
         R::trace(self, &replica, run)
     }
 
     /// Carries out one run. `replica(k)` makes the replica of node k, and `run` is the number of
     /// the run: each has its own random numbers.
     pub fn run<R: Replica>(&self, replica: impl Fn(usize) -> R, run: u64) -> Outcome<R::Object> {
+        self.check_use::<R::Object>();
+        self.check_without_disks();
         R::run(self, &replica, run)
     }
 
@@ -38,6 +42,7 @@ impl Scenario {
         runs: usize,
     ) -> ScenarioResults<R::Object> {
         several("Scenario::survey", runs);
+        self.check_without_disks();
         ScenarioResults::of(self, R::runs(self, &replica, runs))
     }
 }

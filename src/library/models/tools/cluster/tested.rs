@@ -74,7 +74,7 @@ impl Scenario {
 
     /// The second half of the time that the nodes have to settle. The final reads begin at its end.
     pub(crate) fn settled(&self) -> Range<f64> {
-        let troubled = self.troubled().filter(|_| self.patience.is_none());
+        let troubled = self.troubled().filter(|_| self.patience.is_none() && !self.stays_cut);
         let end = self.until.max(troubled.map_or(0.0, |it| it.end)) + self.settling;
         end - self.settling / 2.0..end
     }
@@ -93,6 +93,14 @@ impl Scenario {
     /// Lets one client make a change of each kind after the final reads.
     pub(crate) fn with_final_changes(self, has_conditional: bool) -> Self {
         Self { final_changes: Some(has_conditional), ..self }
+    }
+
+    /// Lets clients make varied calls. In a `brisk` run they follow each other closely, on one key.
+    pub(crate) fn varied(mut self, is_brisk: bool) -> Self {
+        if is_brisk {
+            (self.think, self.keys) = (self.think / 4.0, 1);
+        }
+        Self { is_varied: true, ..self }
     }
 
     pub(crate) fn measuring_timers(self) -> Self {
@@ -116,12 +124,37 @@ impl Scenario {
         self.patience.unwrap_or(0.0)
     }
 
+    /// The links that stay cut, if some do, in words.
+    pub(crate) fn lasting_cut(&self, names: &[String]) -> Option<String> {
+        let links = self.faults.iter().flat_map(|fault| match fault {
+            Fault::Cut { links, .. } => &links[..],
+            _ => &[],
+        });
+        let links = links.map(|(from, to)| format!("from {} to {}", names[*from], names[*to]));
+        self.stays_cut.then(|| links.collect::<Vec<_>>().join(", or "))
+    }
+
+    pub(crate) fn most_steps(&self) -> u64 {
+        self.steps
+    }
+
     pub(crate) fn loses(&self) -> bool {
         self.loss > 0.0
     }
 
-    pub(crate) fn key_count(&self) -> u64 {
-        self.keys
+    /// Replaces the errors of the clocks by offsets that are at most `skew` milliseconds apart, also after jumps.
+    pub(crate) fn skewed(mut self, skew: f64) -> Self {
+        let mut random = self.stream("skew");
+        let mut offset = || skew * [0.0, 1.0, random.uniform()][random.below(3)];
+        self.clocks.fill_with(|| (offset(), 0.0));
+
+        let mut offsets: Vec<f64> = self.clocks.iter().map(|(ahead, _)| *ahead).collect();
+        self.jumps.sort_by(|a, b| a.at.total_cmp(&b.at));
+        for jump in &mut self.jumps {
+            jump.by = offset() - offsets[jump.node];
+            offsets[jump.node] += jump.by;
+        }
+        self
     }
 
     pub(crate) fn pace(&self) -> Pace {

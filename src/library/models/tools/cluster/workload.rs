@@ -2,10 +2,12 @@
 //! end.
 
 use super::facts::Facts;
+use super::kinds::unordered;
+use super::losses::{lost_amount, lost_elements};
 use super::outcome::Outcome;
 use super::registers::{
     by_key, compare_and_set, lost_writes, newest_value, one_value, register, register_replies,
-    stale_reads,
+    stale_reads, varied_changes,
 };
 use crate::consistency::{
     Causal, CausalModel, CounterCall, CounterReply, CounterSpec, History, KeyValueCall,
@@ -28,6 +30,10 @@ pub trait Workload:
     /// Whether concurrent requests may abort each other, as transactions do. A refusal then counts as
     /// an answer, unless all requests are refused. By default it does not.
     const MAY_ABORT: bool = false;
+
+    /// The calls of [`Workload::next`] as Rust code, in which `n` is the number of the request.
+    #[doc(hidden)]
+    const USUAL_CALLS: &'static str = "…";
 
     /// The next request of a client. Clients have sent `number` requests before it, `reads` is the
     /// share of reads from 0 to 1, and `keys` is the number of keys, for objects that have keys.
@@ -54,10 +60,20 @@ pub trait Workload:
     }
 
     /// A request whose effect depends on the state, such as a compare-and-set, if the object has
-    /// such requests. The arguments are those of [`Workload::next`]. The fuzzer sends them only to
-    /// a protocol that has shown, without faults, that some succeed and some fail.
+    /// such requests. The arguments are those of [`Workload::next`]. Most runs of the fuzzer have them only
+    /// if the protocol has shown, without faults, that some succeed and some fail.
     fn conditional(_number: usize, _keys: u64, _random: &mut Rng) -> Option<Self::Call> {
         None
+    }
+
+    /// A call of every kind but the reads of [`Workload::next`], for the fuzzer and the model checker. Their
+    /// values should be in no order. They are for the request `number`, on this `key`, and may refer to the
+    /// value of the request `other`. By default they are a change and a conditional request, if there is one.
+    fn varied(number: usize, other: usize, key: u64) -> Vec<Self::Call> {
+        let random = &mut Rng::new(number as u64, other as u64, "varied");
+        let conditional = Self::conditional(number, key + 1, random);
+        conditional
+            .map_or_else(Vec::new, |call| vec![Self::next(number, 0.0, key + 1, random), call])
     }
 
     /// Whether a conditional request has succeeded, or `None` if the reply is not one to such a
@@ -113,6 +129,12 @@ pub use measured_here;
 impl Workload for RegisterSpec {
     measured_here!();
 
+    const USUAL_CALLS: &'static str = "RegisterCall::Write(n as i64), RegisterCall::Read";
+
+    fn varied(number: usize, other: usize, _: u64) -> Vec<RegisterCall> {
+        varied_changes(number, other).into()
+    }
+
     fn next(number: usize, reads: f64, _: u64, random: &mut Rng) -> RegisterCall {
         register(number, reads, random)
     }
@@ -163,6 +185,12 @@ impl Workload for RegisterSpec {
 impl Workload for KeyValueSpec {
     measured_here!();
 
+    const USUAL_CALLS: &'static str = "KeyValueCall::write(0, n as i64), KeyValueCall::read(0)";
+
+    fn varied(number: usize, other: usize, key: u64) -> Vec<KeyValueCall> {
+        varied_changes(number, other).map(|call| KeyValueCall { key, call }).into()
+    }
+
     fn next(number: usize, reads: f64, keys: u64, random: &mut Rng) -> KeyValueCall {
         let key = random.below(keys as usize) as u64;
         KeyValueCall { key, call: register(number, reads, random) }
@@ -212,6 +240,11 @@ impl Workload for KeyValueSpec {
 impl Workload for MultiValueSpec {
     measured_here!();
 
+    /// The object has no reply to a compare-and-set.
+    fn varied(number: usize, _: usize, key: u64) -> Vec<KeyValueCall> {
+        vec![KeyValueCall::write(key, unordered(number))]
+    }
+
     fn next(number: usize, reads: f64, keys: u64, random: &mut Rng) -> KeyValueCall {
         KeyValueSpec::next(number, reads, keys, random)
     }
@@ -236,6 +269,15 @@ impl Workload for MultiValueSpec {
 impl Workload for CounterSpec {
     measured_here!();
 
+    /// The amounts are positive, because many counters only grow.
+    fn varied(number: usize, _: usize, _: u64) -> Vec<CounterCall> {
+        vec![CounterCall::Add([3, 2, 1, 5][number % 4])]
+    }
+
+    fn parse(text: &str) -> Option<CounterCall> {
+        Some(CounterCall::Add(text.strip_prefix("add ")?.parse().ok()?))
+    }
+
     fn next(_: usize, reads: f64, _: u64, random: &mut Rng) -> CounterCall {
         if random.uniform() < reads { CounterCall::Read } else { CounterCall::Add(1) }
     }
@@ -248,31 +290,34 @@ impl Workload for CounterSpec {
         history: &History<CounterCall, CounterReply>,
         _: &CounterCall,
     ) -> Vec<CounterReply> {
-        let added = history.operations().iter().filter(|it| it.call != CounterCall::Read).count();
-        (0..=added as i64).rev().map(CounterReply::Value).collect()
+        let calls = history.operations().iter().map(|it| it.call);
+        let amounts =
+            calls.map(|call| if let CounterCall::Add(amount) = call { amount } else { 0 });
+        let added = amounts.fold(0, i64::saturating_add);
+        (added.min(0)..=added).rev().take(10_000).map(CounterReply::Value).collect()
     }
 
     fn lost(history: &History<CounterCall, CounterReply>, settled: f64) -> (usize, usize) {
-        let (mut added, mut most) = (0, None);
-        for operation in history.operations() {
-            match (&operation.call, operation.reply()) {
-                (CounterCall::Add(n), Some(_)) => added += *n,
-                (CounterCall::Read, Some(CounterReply::Value(value)))
-                    if operation.invoked >= settled =>
-                {
-                    most = most.max(Some(*value));
-                }
-                _ => {}
-            }
-        }
-        let added = usize::try_from(added).unwrap_or(0);
-        let found = most.map_or(added, |most| usize::try_from(most).unwrap_or(0));
-        (added.saturating_sub(found), added)
+        lost_amount(history, settled)
     }
 }
 
 impl Workload for SetSpec {
     measured_here!();
+
+    const USUAL_CALLS: &'static str = "SetCall::Add(n as i64), SetCall::Read";
+
+    /// There are few elements, so that calls meet.
+    fn varied(_: usize, other: usize, _: u64) -> Vec<SetCall> {
+        let element = unordered(other % 3);
+        vec![SetCall::Add(element), SetCall::Remove(element), SetCall::Contains(element)]
+    }
+
+    fn parse(text: &str) -> Option<SetCall> {
+        let element = text.split_once(' ')?.1.parse().ok()?;
+        let calls = [SetCall::Add(element), SetCall::Remove(element), SetCall::Contains(element)];
+        calls.into_iter().find(|call| call.to_string() == text)
+    }
 
     fn next(number: usize, reads: f64, _: u64, random: &mut Rng) -> SetCall {
         if random.uniform() < reads { SetCall::Read } else { SetCall::Add(number as i64) }
@@ -283,11 +328,15 @@ impl Workload for SetSpec {
     }
 
     /// The set of the elements that have been acknowledged or read, and the replies to other calls.
-    fn plausible(history: &History<SetCall, SetReply>, _: &SetCall) -> Vec<SetReply> {
+    fn plausible(history: &History<SetCall, SetReply>, call: &SetCall) -> Vec<SetReply> {
+        if let SetCall::Contains(_) = call {
+            return [true, false].map(SetReply::Contained).into();
+        }
         let (mut known, mut replies) = (BTreeSet::new(), vec![]);
         for operation in history.operations() {
             match (&operation.call, operation.reply()) {
                 (SetCall::Add(element), Some(_)) => known.extend([*element]),
+                (SetCall::Remove(element), Some(_)) => _ = known.remove(element),
                 (_, Some(reply @ SetReply::Elements(elements))) => {
                     known.extend(elements);
                     replies.push(reply.clone());
@@ -300,29 +349,17 @@ impl Workload for SetSpec {
     }
 
     fn lost(history: &History<SetCall, SetReply>, settled: f64) -> (usize, usize) {
-        let (mut added, mut found, mut looked) = (BTreeSet::new(), BTreeSet::new(), false);
-        for operation in history.operations() {
-            match (&operation.call, operation.reply()) {
-                (SetCall::Add(element), Some(_)) => {
-                    added.insert(*element);
-                }
-                (SetCall::Read, Some(SetReply::Elements(elements)))
-                    if operation.invoked >= settled =>
-                {
-                    looked = true;
-                    found.extend(elements.iter().copied());
-                }
-                _ => {}
-            }
-        }
-        let lost = if looked { added.difference(&found).count() } else { 0 };
-        (lost, added.len())
+        lost_elements(history, settled)
     }
 }
 
 /// A dequeue counts as a read, and a run ends with one.
 impl Workload for QueueSpec {
     measured_here!();
+
+    fn varied(number: usize, _: usize, _: u64) -> Vec<QueueCall> {
+        vec![QueueCall::Enqueue(unordered(number))]
+    }
 
     fn next(number: usize, reads: f64, _: u64, random: &mut Rng) -> QueueCall {
         match random.uniform() < reads {

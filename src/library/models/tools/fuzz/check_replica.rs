@@ -5,10 +5,12 @@ use super::probe::Abilities;
 use super::promises::{Consistency, Fuzzer};
 use super::report::{Case, Mistake, Shown};
 use super::search::panicked;
-use super::successes::Successes;
-use super::trial::Trial;
+use super::successes::{Fate, Successes};
+use super::trial::{Trial, partial_partition};
 use super::violations::{Judge, Violation};
-use crate::cluster::{PANICS, Protocol, Replica, Replicated, Scenario, Seen, Workload};
+use crate::cluster::{
+    Kinds, PANICS, Protocol, Replica, Replicated, Scenario, Seen, Workload, lost_update,
+};
 use crate::verdict::Judgement;
 use pillars_core::number::grouped;
 use pillars_core::sim::replicate;
@@ -51,6 +53,18 @@ pub(crate) struct Tested {
     pub shown: Vec<Option<Shown>>,
     pub seen: Seen,
     pub successes: Successes,
+    /// Which kinds of call are left out and why, as a clause.
+    pub left_out: Option<String>,
+}
+
+impl Tested {
+    fn of_replica(mut self, kinds: &Kinds) -> ReplicaCheck {
+        for (mistake, shown) in self.check.mistakes.iter_mut().zip(&self.shown) {
+            mistake.advise(shown.as_ref().and_then(|it| kinds.advice(&it.calls, false)));
+        }
+        self.check.never.extend(self.left_out);
+        self.check
+    }
 }
 
 /// Tests a replica of your own in about 1,200 runs with faults of every kind, in a cluster of `nodes` nodes.
@@ -89,7 +103,7 @@ impl Fuzzer {
         nodes: usize,
         replica: impl Fn(usize) -> R + Sync,
     ) -> ReplicaCheck {
-        self.test(&[nodes], &Replicated(&replica)).check
+        self.test(&[nodes], &Replicated(&replica)).of_replica(&Kinds::of::<R::Object>())
     }
 
     /// Tests a protocol whose roles have these numbers of nodes.
@@ -107,12 +121,38 @@ impl Fuzzer {
         // The check for causal consistency does not cover the atomicity of a compare-and-set.
         abilities.conditional &= self.consistency != Consistency::Causal;
         let drops_orphans = protocol.has_replicas();
-        let run = |trial: Trial, run: usize| {
-            let scenario = trial.scenario(self, roles, run, abilities);
+        let (kinds, has_menu) = (Kinds::of::<O>(), protocol.has_menu());
+        let judged = |trial: Trial, scenario: Scenario| {
             let patience = abilities.patience(scenario.pace());
-            self.judged(protocol, trial, scenario.dropping_orphans(drops_orphans), patience)
+            self.judged(protocol, &kinds, trial, scenario.dropping_orphans(drops_orphans), patience)
         };
-        let Search { tried, cases, undecided, seen, successes, .. } = Search::of(self, &run);
+
+        let mut search = Search::of(self, &|trial, run| {
+            judged(trial, trial.scenario(self, roles, run, abilities))
+        });
+        if kinds.varies && !has_menu {
+            search.vary(self, &kinds, &|trial, run| {
+                judged(
+                    trial,
+                    trial.scenario(self, roles, run, abilities).varied(trial == Trial::Healthy),
+                )
+            });
+        }
+        let sizes = roles.iter().flat_map(|size| std::iter::repeat_n(*size, *size));
+        let spare: Vec<usize> =
+            sizes.enumerate().filter(|(_, size)| *size >= 3).map(|(node, _)| node).collect();
+        if self.survives_partial_partitions {
+            assert!(
+                !spare.is_empty(),
+                "System::survives_partial_partitions: no role keeps a majority without one node; use at least 3"
+            );
+            let run =
+                |trial, run| judged(trial, partial_partition(self, roles, &spare, run, abilities));
+            search.more(Trial::Partitions, 0..BATCH * self.effort, &run);
+        }
+
+        let Search { tried, cases, undecided, seen, mut successes, .. } = search.ranked();
+        let left_out = successes.leave_out(&kinds, has_menu);
         let shown = |at: u64| cases[at as usize].report(self, protocol);
         let (mistakes, shown) = replicate(cases.len(), shown).into_iter().unzip();
         let (never, runs) = (successes.missing(), tried.iter().map(|it| it.runs).sum::<usize>());
@@ -120,8 +160,12 @@ impl Fuzzer {
             let [undecided, runs] = [undecided, runs].map(grouped);
             format!("the checker could not decide {undecided} of the {runs} histories")
         }));
+        let is_empty = self.keeps_updates && !successes.has_updates;
+        let doubt = doubt
+            .or(is_empty
+                .then(|| "no acknowledged update was counted by `Workload::lost`".to_owned()));
         let check = ReplicaCheck { tried, mistakes, never, undecided, doubt };
-        Tested { check, shown, seen, successes }
+        Tested { check, shown, seen, successes, left_out }
     }
 
     /// Carries out a run, and finds its violations. If it only lacks progress, it is repeated with `patience` milliseconds
@@ -129,29 +173,48 @@ impl Fuzzer {
     fn judged<O: Workload>(
         &self,
         protocol: &dyn Protocol<O>,
+        kinds: &Kinds,
         trial: Trial,
         scenario: Scenario,
         patience: f64,
     ) -> Judged {
         let judged = |scenario: &Scenario| {
             let outcome = protocol.run(scenario, 0);
-            let judge = Judge { fuzzer: self, trial, scenario };
+            let judge = Judge { fuzzer: self, kinds, trial, scenario };
             let ((violations, is_decided), mut successes) =
                 (judge.violations(&outcome), Successes::default());
             for operation in outcome.history.operations() {
-                successes.add(&operation.call.to_string(), operation.reply().is_some());
+                let fate = match operation.reply() {
+                    Some(_) => Fate::Replied,
+                    // In other trials, a node that is down makes calls fail.
+                    None if operation.has_failed() && trial == Trial::Healthy => Fate::Refused,
+                    None => Fate::Unanswered,
+                };
+                successes.add(&operation.call.to_string(), fate);
             }
             let scenario = (!violations.is_empty()).then(|| scenario.clone());
+            successes.has_updates =
+                self.keeps_updates && lost_update::<O>(&outcome.history, outcome.settled).is_some();
             let (steps, seen) = (outcome.steps, outcome.watched.seen);
             Judged { scenario, violations, steps, is_undecided: !is_decided, seen, successes }
         };
         let confirmed = || {
-            let first = judged(&scenario);
+            let mut first = judged(&scenario);
+            // A correct protocol may need many steps to work off a backlog.
+            if first.steps > scenario.most_steps() && first.violations.len() == 1 {
+                let longer = judged(&scenario.clone().steps(5 * first.steps));
+                first = if longer.violations.iter().any(Violation::is_runaway) {
+                    first
+                } else {
+                    longer
+                };
+            }
             if first.violations.iter().all(|it| it.is_safety) {
                 return first;
             }
             let longer = match trial {
                 Trial::Healthy | Trial::Minority => scenario.prolonged(patience),
+                _ if scenario.stays_cut => scenario.prolonged(patience),
                 _ => scenario.clone(),
             };
             let growth = 20.0 + 8.0 * patience / (scenario.end() + scenario.waits().1);
@@ -223,12 +286,39 @@ impl Search {
             }
             search.tried.push(tried);
         }
+        search
+    }
+
+    /// Repeats a part of each trial with varied calls. The part is larger if they reach code that was not tried yet.
+    fn vary(&mut self, fuzzer: &Fuzzer, kinds: &Kinds, run: Run) {
+        let offered = |search: &Self| {
+            kinds.further.iter().filter(|it| search.successes.has_reply(it)).count()
+        };
+        let before = offered(self);
+        for trial in Trial::ALL {
+            let part = if offered(self) > before { 2 } else { 16 };
+            let (planned, more) = trial.runs(fuzzer);
+            self.more(trial, 0..planned.div_ceil(part), run);
+            self.more(trial, planned..planned + (more * fuzzer.effort).div_ceil(part), run);
+        }
+    }
+
+    /// Adds runs to a trial, unless a mistake is known.
+    fn more(&mut self, trial: Trial, runs: Range<usize>, run: Run) {
+        if self.cases.is_empty() {
+            let mut tried = self.tried[trial as usize].clone();
+            self.batch(&mut tried, runs, run);
+            self.tried[trial as usize] = tried;
+        }
+    }
+
+    fn ranked(mut self) -> Self {
         // A property that is mostly violated after another one is a consequence, and so is a lack of progress.
         let rank = |case: &Case| {
             (!case.violation.is_safety, 2 * case.leads < case.runs, Reverse(case.runs))
         };
-        search.cases.order_by_key(rank);
-        search
+        self.cases.order_by_key(rank);
+        self
     }
 
     /// Whether rare mistakes are worth looking for. They are not if the protocol fails often, or even without faults.

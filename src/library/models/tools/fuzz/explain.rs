@@ -58,9 +58,14 @@ pub(super) fn not_sequential<O: Workload>(
     }
 }
 
-pub(super) fn not_causal<O: Workload>(history: &HistoryOf<O>) -> Option<Inconsistency> {
-    let Causal::Violation { pattern, operations } = O::causal(history)? else { return None };
-    Some(among::<O>(history, operations.clone(), Model::Causal(pattern, operations)))
+pub(super) fn not_causal<O: Workload>(
+    history: &HistoryOf<O>,
+) -> Result<Option<Inconsistency>, Undecided> {
+    // If a value is written twice, a read of it does not tell its write.
+    let Causal::Violation { pattern, operations } = O::causal(history).ok_or(Undecided)? else {
+        return Ok(None);
+    };
+    Ok(Some(among::<O>(history, operations.clone(), Model::Causal(pattern, operations))))
 }
 
 /// A violation of a model without real time. Later operations might have explained it, so it is certain only at the end of

@@ -27,6 +27,6 @@ pub(crate) use check_replica::Tested;
 pub(crate) use explain::{Undecided, listed};
 pub(crate) use report::{Lack, Shown};
 pub(crate) use shrink::shortened;
-pub(crate) use successes::Successes;
+pub(crate) use successes::{Fate, Successes, quoted};
 pub(crate) use trial::DRIFT;
-pub(crate) use violations::{ANSWERED, AVAILABLE, RECOVERS};
+pub(crate) use violations::{ANSWERED, AVAILABLE, PARTIAL, RECOVERS};

@@ -150,7 +150,12 @@ impl Nemesis {
     /// Generates the scenario for a seed. You can change the result like any other [`Scenario`].
     pub fn run(&self, seed: u64) -> Scenario {
         let mut random = Rng::new(seed, 0, "nemesis");
-        let base = Scenario::nodes(self.nodes).seed(seed).keys(2).think(10.0).until(self.until);
+        let base = Scenario::nodes(self.nodes)
+            .generated()
+            .seed(seed)
+            .keys(2)
+            .think(10.0)
+            .until(self.until);
         let mut scenario = self.network_and_clocks(base, &mut random);
         let order = shuffled(self.nodes, &mut random);
         let forgetful = &order[..(self.nodes - 1) / 2];

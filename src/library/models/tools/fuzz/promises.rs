@@ -106,7 +106,7 @@ impl Consistency {
                 not_linearizable::<O>(checker, history)
             }
             Self::Sequential => not_sequential::<O>(checker, history),
-            Self::Causal => Ok(not_causal::<O>(history)),
+            Self::Causal => not_causal::<O>(history),
             Self::Eventual | Self::Unchecked => Ok(None),
         }
     }
@@ -152,6 +152,10 @@ pub struct Fuzzer {
     excluded: Vec<FaultKind>,
     /// The most nodes that are down at once, if that is assumed.
     pub(crate) most_down: Option<usize>,
+    /// The most milliseconds by which clocks differ, if that is assumed.
+    pub(crate) skew: Option<f64>,
+    pub(crate) keeps_updates: bool,
+    pub(crate) survives_partial_partitions: bool,
     pub(crate) effort: usize,
     pub(super) seed: u64,
 }
@@ -166,7 +170,17 @@ impl Fuzzer {
     /// The strongest promises, under faults of all kinds.
     pub const fn new() -> Self {
         let (consistency, liveness) = (Consistency::Linearizable, Liveness::WithMinorityDown);
-        Self { consistency, liveness, excluded: vec![], most_down: None, effort: 1, seed: 1 }
+        Self {
+            consistency,
+            liveness,
+            excluded: vec![],
+            most_down: None,
+            skew: None,
+            keeps_updates: false,
+            survives_partial_partitions: false,
+            effort: 1,
+            seed: 1,
+        }
     }
 
     /// Sets the consistency model (default: linearizability).
@@ -237,6 +251,10 @@ impl Fuzzer {
             scenario = scenario.latency(bounded()).disk(bounded());
         }
         let scenario = scenario.ordered(self.is_ordered()).with_most_down(self.most_down);
-        scenario.restarting(self.allows(FaultKind::Restart)).paced(pace)
+        let scenario = scenario.restarting(self.allows(FaultKind::Restart)).paced(pace);
+        match self.skew {
+            Some(skew) => scenario.skewed(skew),
+            None => scenario,
+        }
     }
 }

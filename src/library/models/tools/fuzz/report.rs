@@ -6,7 +6,7 @@ use super::shrink::shortened;
 use super::trial::Trial;
 use super::violations::{Judge, Violation};
 use crate::cluster::{
-    FLOODS, FaultKind, LogChange, Outcome, Protocol, Scenario, Schedule, SpaceTime, Workload,
+    FLOODS, FaultKind, Kinds, LogChange, Outcome, Protocol, Scenario, Schedule, SpaceTime, Workload,
 };
 
 /// A property that a replica violated, with a run that shows the violation.
@@ -25,6 +25,14 @@ pub struct Mistake {
     pub logs: Vec<LogChange>,
 }
 
+impl Mistake {
+    /// Adds a sentence to the description.
+    pub(crate) fn advise(&mut self, advice: Option<String>) {
+        let stop = if self.what.ends_with(['.', '?']) { "" } else { "." };
+        self.what.extend(advice.map(|advice| format!("{stop} {advice}")));
+    }
+}
+
 /// The maximum number of processes in a diagram. More would be hard to tell apart.
 const MOST_LANES: usize = 9;
 
@@ -38,6 +46,8 @@ const FINALE: f64 = 300.0;
 pub(crate) struct Shown {
     pub schedule: Schedule,
     pub lack: Option<Lack>,
+    /// The calls that may be to blame, if they are varied.
+    pub calls: Vec<String>,
 }
 
 /// A lack of progress.
@@ -92,7 +102,8 @@ impl Case {
         let Some(scenario) = &self.scenario else {
             return (mistake(violation.text().to_owned(), SpaceTime::default(), vec![]), None);
         };
-        let judge = Judge { fuzzer, trial: *trial, scenario };
+        let kinds = &Kinds::of::<O>();
+        let judge = Judge { fuzzer, kinds, trial: *trial, scenario };
         let whole = protocol.record(scenario, 0);
         // Leaving out steps would itself prevent progress, and a run with a runaway handler is too slow to repeat often.
         let is_shrunk = violation.is_safety && !violation.is_runaway();
@@ -131,7 +142,15 @@ impl Case {
         let loses = !matches!(trial, Trial::Healthy | Trial::Minority);
         let calm = shown.at - scenario.waits().1 + FINALE * scenario.pace().unit;
         let lack = (!shown.is_safety).then(|| Lack { requests: shown.operations(), calm, loses });
-        (mistake(what, run, outcome.logs), Some(Shown { schedule, lack }))
+        let is_blamed =
+            |at: usize| scenario.is_varied && (shown.is_safety || shown.operation() == Some(at));
+        let calls =
+            outcome.history.operations().iter().enumerate().filter(|(at, _)| is_blamed(*at));
+        let calls = calls.map(|(_, it)| it.call.to_string()).collect();
+        if let Some(links) = scenario.lasting_cut(&names) {
+            what += &format!(". No message passes {links}");
+        }
+        (mistake(what, run, outcome.logs), Some(Shown { schedule, lack, calls }))
     }
 }
 

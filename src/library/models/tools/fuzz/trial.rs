@@ -284,3 +284,29 @@ pub(crate) const DRIFT: f64 = 0.2;
 
 /// A think time so long that clients send requests only when the adversary makes them.
 const RARELY: f64 = 1e9;
+
+/// A run in which one node cannot hear, cannot be heard, or is cut off from one other node, from some time to
+/// the end. The node is one of `spare`, whose roles keep a majority without it.
+pub(super) fn partial_partition(
+    fuzzer: &Fuzzer,
+    roles: &[usize],
+    spare: &[usize],
+    run: usize,
+    abilities: Abilities,
+) -> Scenario {
+    let (nodes, random) = (roles.iter().sum(), &mut Rng::new(fuzzer.seed, run as u64, "partial"));
+    let node = spare[random.below(spare.len())];
+    let others: Vec<usize> = (0..nodes).filter(|other| *other != node).collect();
+    let (other, during) = (others[random.below(others.len())], 1_000.0 * random.uniform()..RARELY);
+
+    let calm = Scenario::nodes(nodes).think(40.0).until(2_500.0).settling(1_000.0);
+    let mut cut = match run % 3 {
+        0 => calm.one_way(&others, &[node], during),
+        1 => calm.one_way(&[node], &others, during),
+        _ => calm.one_way(&[node], &[other], during.clone()).one_way(&[other], &[node], during),
+    };
+    cut.stays_cut = true;
+
+    let cut = cut.seed(random.bits()).steps(40_000 * nodes as u64).roles(roles.to_vec());
+    fuzzer.fitted(cut, abilities.pace(false, random)).audited(abilities.indexes).caught()
+}

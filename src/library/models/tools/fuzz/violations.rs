@@ -4,7 +4,8 @@ use super::explain::{Inconsistency, Undecided};
 use super::promises::{CHECKER, Consistency, Fuzzer, Liveness};
 use super::trial::Trial;
 use crate::cluster::{
-    Asked, Broken, Debt, FLOODS, FaultKind, Outcome, REPLACED, RETURNS, Scenario, Workload,
+    Asked, Broken, Debt, FLOODS, FaultKind, KEPT, Kinds, Outcome, REPLACED, RETURNS, Scenario,
+    Workload, is_read, kind_of, lost_update,
 };
 use crate::consistency::Operation;
 use pillars_core::sorting::SharedSort as _;
@@ -12,6 +13,8 @@ use pillars_core::sorting::SharedSort as _;
 pub(crate) const ANSWERED: &str = "all requests are answered while nothing is wrong";
 pub(crate) const AVAILABLE: &str = "requests are answered while a minority of the nodes is down";
 pub(crate) const RECOVERS: &str = "requests are answered again once the faults are over";
+
+pub(crate) const PARTIAL: &str = "there is progress during a partial partition";
 
 /// A property that a run violates.
 pub(super) struct Violation {
@@ -32,6 +35,8 @@ enum Evidence {
     /// Two final reads that have got different replies.
     Disagreement(usize, usize),
     Unanswered(usize),
+    /// A final read that misses an update.
+    Lost(usize),
     /// A promise about the nodes' states that has come due and has not been kept.
     Owed(Debt),
 }
@@ -58,7 +63,7 @@ impl Violation {
             Evidence::Told(_) | Evidence::Owed(_) => vec![],
             Evidence::Inconsistent(found) => vec![found.operation],
             Evidence::Disagreement(one, other) => vec![*one, *other],
-            Evidence::Unanswered(operation) => vec![*operation],
+            Evidence::Unanswered(operation) | Evidence::Lost(operation) => vec![*operation],
         }
     }
 
@@ -84,6 +89,12 @@ impl Violation {
                 let [one, other] = [*one, *other]
                     .map(|it| format!("{} gets “{}”", client(it), operations[it].label()));
                 format!("long after the last write and the last fault, {one}, but {other}")
+            }
+            Evidence::Lost(read) => {
+                let (who, reply) = (client(*read), operations[*read].label());
+                format!(
+                    "long after the last fault, {who} gets “{reply}”, and an acknowledged update is missing"
+                )
             }
             Evidence::Unanswered(late) => {
                 let (who, at) = (client(*late), time(operations[*late].invoked));
@@ -113,6 +124,7 @@ impl Violation {
 /// Judges the runs of a scenario by the promises of a fuzzer.
 pub(super) struct Judge<'a> {
     pub fuzzer: &'a Fuzzer,
+    pub kinds: &'a Kinds,
     pub trial: Trial,
     pub scenario: &'a Scenario,
 }
@@ -130,9 +142,14 @@ impl Judge<'_> {
         // A run that a violation has ended says nothing about what was still due.
         let is_cut = |it: &Broken| it.property != REPLACED || outcome.settled.is_infinite();
         if self.faults_end() && !outcome.broken.as_ref().is_some_and(is_cut) {
-            all.extend(self.unanswered(outcome));
-            all.extend(self.owed(outcome));
-            all.extend(self.disagreement(outcome));
+            if self.scenario.stays_cut {
+                all.extend(self.stalled(outcome));
+            } else {
+                all.extend(self.unanswered(outcome));
+                all.extend(self.owed(outcome));
+                all.extend(self.disagreement(outcome));
+                all.extend(self.loss(outcome));
+            }
         }
         (all, is_decided)
     }
@@ -203,8 +220,8 @@ impl Judge<'_> {
             return None;
         }
         let operations = outcome.history.operations();
-        let (reads, all) = (O::read_all(self.scenario.key_count()), 0..operations.len());
-        let is_read = |it: &Operation<_, _>| it.reply().is_some() && reads.contains(&it.call);
+        let all = 0..operations.len();
+        let is_read = |it: &Operation<_, _>| it.reply().is_some() && is_read::<O>(&it.call);
         let finals = all.filter(|it| outcome.asked[*it].is_final);
         let reads: Vec<usize> = finals.filter(|it| is_read(&operations[*it])).collect();
         let differ = |one: &Operation<_, _>, other: &Operation<_, _>| {
@@ -214,6 +231,38 @@ impl Judge<'_> {
             Some((one, *reads.iter().find(|other| differ(&operations[one], &operations[**other]))?))
         })?;
         Some(lack(Consistency::Eventual.name(), outcome, Evidence::Disagreement(one, other)))
+    }
+
+    /// A final read that misses an acknowledged update, if the protocol promises to keep them.
+    fn loss<O: Workload>(&self, outcome: &Outcome<O>) -> Option<Violation> {
+        if !self.fuzzer.keeps_updates || !lost_update::<O>(&outcome.history, outcome.settled)? {
+            return None;
+        }
+        let mut operations = outcome.history.operations().iter().zip(&outcome.asked);
+        let read = operations.position(|(it, asked)| asked.is_final && it.reply().is_some())?;
+        Some(lack(KEPT, outcome, Evidence::Lost(read)))
+    }
+
+    /// A lack of progress late in a partial partition: a kind of call that succeeds at no node, or a promise
+    /// about the nodes that stays due.
+    fn stalled<O: Workload>(&self, outcome: &Outcome<O>) -> Option<Violation> {
+        let (end, (timeout, settling)) = (self.scenario.end(), self.scenario.waits());
+        let operations = outcome.history.operations().iter().enumerate();
+        let late = operations.filter(|(_, it)| (end - 3.0 * timeout..end).contains(&it.invoked));
+        let late: Vec<_> = late
+            .map(|(at, it)| (at, kind_of(&it.call.to_string()), it.reply().is_some()))
+            .collect();
+        let succeeds =
+            |kind: &String| late.iter().any(|(_, other, has_reply)| *has_reply && other == kind);
+        let starved = late
+            .iter()
+            .find(|(_, kind, _)| !succeeds(kind))
+            .map(|(at, ..)| Evidence::Unanswered(*at));
+
+        let is_overdue =
+            |debt: &&Debt| debt.request.is_none() && debt.since <= outcome.settled - settling / 2.0;
+        let owed = outcome.watched.debts.iter().find(is_overdue).cloned().map(Evidence::Owed);
+        Some(lack(PARTIAL, outcome, starved.or(owed)?))
     }
 
     /// A request that must be answered and is not, if there is one.
@@ -226,7 +275,9 @@ impl Judge<'_> {
         // Without recovery, only requests from three timeouts to one before the end must be answered. The cluster has had
         // time for several elections by then, and still has time to answer before the faults end.
         let (end, (timeout, _)) = (self.scenario.end(), self.scenario.waits());
+        let is_further = |call: &O::Call| self.kinds.further.contains(&kind_of(&call.to_string()));
         let is_due = |(it, asked): &(&Operation<_, _>, &Asked)| match property {
+            _ if self.scenario.is_varied && it.has_failed() && is_further(&it.call) => false,
             RECOVERS => asked.is_final,
             _ => (end - 3.0 * timeout..end - timeout).contains(&it.invoked),
         };

@@ -143,7 +143,7 @@ pub fn simulate_double_spend(
         let wins = (0..RACES).filter(|_| catches_up(share, blocks, &mut stream)).count();
         wins as f64 / RACES as f64
     });
-    Estimate::of(&wins)
+    Estimate::of(&wins).with_bound(RACES as f64)
 }
 
 fn catches_up(share: f64, blocks: usize, stream: &mut Rng) -> bool {

@@ -245,9 +245,9 @@ impl Saga {
         };
         let times: Vec<f64> = all.iter().filter_map(|run| run.ended).collect();
         SagaResult {
-            completed: mean(&|run| part(run.is_completed())),
-            undone: mean(&|run| part(run.is_undone())),
-            stuck: mean(&|run| part(run.is_stuck())),
+            completed: mean(&|run| part(run.is_completed())).with_bound(1.0),
+            undone: mean(&|run| part(run.is_undone())).with_bound(1.0),
+            stuck: mean(&|run| part(run.is_stuck())).with_bound(1.0),
             compensations: mean(&|run| run.compensations as f64),
             attempts: mean(&|run| run.attempts as f64),
             messages: mean(&|run| run.messages as f64),

@@ -88,6 +88,10 @@ impl Workload for ConsensusSpec {
         ConsensusCall::Propose(number as i64 + 1)
     }
 
+    fn varied(number: usize, _: usize, _: u64) -> Vec<ConsensusCall> {
+        vec![ConsensusCall::Propose(pillars_tools::cluster::unordered(number))]
+    }
+
     fn read_all(_: u64) -> Vec<ConsensusCall> {
         vec![ConsensusCall::Propose(0)]
     }

@@ -59,7 +59,7 @@ impl Duels {
     /// Returns the share of runs that reached a decision, from 0 to 1.
     pub fn decided(&self) -> Estimate {
         let decided = self.0.iter().map(|run| f64::from(u8::from(run.is_some())));
-        Estimate::of(&decided.collect::<Vec<_>>())
+        Estimate::of(&decided.collect::<Vec<_>>()).with_bound(1.0)
     }
 
     /// Returns the mean time from the first ballot to the decision, in milliseconds. Runs without a

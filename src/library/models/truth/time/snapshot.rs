@@ -105,8 +105,9 @@ impl Snapshot {
 
     pub(super) fn summary(snapshots: &[[f64; 5]]) -> SnapshotSurvey {
         let over = |i: usize| Estimate::of(&snapshots.iter().map(|it| it[i]).collect::<Vec<_>>());
-        let (right, less, more) = (over(0), over(1), over(2));
-        SnapshotSurvey { right, less, more, off_by: over(3), consistent: over(4) }
+        let (right, less, more) =
+            (over(0).with_bound(1.0), over(1).with_bound(1.0), over(2).with_bound(1.0));
+        SnapshotSurvey { right, less, more, off_by: over(3), consistent: over(4).with_bound(1.0) }
     }
 
     /// The measures in the order of [`SnapshotSurvey`].

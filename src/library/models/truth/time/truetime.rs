@@ -248,6 +248,7 @@ impl CommitWait {
         const PLACE: &str = "CommitWait::simulate";
         let runs = several(PLACE, trials.replications);
         let model = Self { seed: self.seed.for_trials(PLACE, trials), ..self.clone() };
+        let pairs = model.clients * (model.transactions - 1);
         let measured = replicate(runs, |number| {
             let all = model.run(number);
             let took: f64 = all.iter().map(|it| it.acknowledged - it.started).sum();
@@ -258,11 +259,14 @@ impl CommitWait {
                 let last = before[it.client].replace(it.timestamp);
                 violations += usize::from(last.is_some_and(|last| it.timestamp <= last));
             }
-            let pairs = model.clients * (model.transactions - 1);
+
             (took / all.len() as f64, violations as f64 / pairs as f64)
         });
         let (latency, violations): (Vec<f64>, Vec<f64>) = measured.into_iter().unzip();
-        WaitSurvey { latency: Estimate::of(&latency), violations: Estimate::of(&violations) }
+        WaitSurvey {
+            latency: Estimate::of(&latency),
+            violations: Estimate::of(&violations).with_bound(pairs as f64),
+        }
     }
 
     /// Returns the mean time that a commit takes by the formula, in milliseconds: twice the

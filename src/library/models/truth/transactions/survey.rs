@@ -150,11 +150,13 @@ impl TransactionWorkload {
         let mean =
             |of: &dyn Fn(&Run) -> f64| Estimate::of(&all.iter().map(of).collect::<Vec<f64>>());
         let part = |is: bool| f64::from(u8::from(is));
-        let rate = |anomaly: Anomaly| (anomaly, mean(&|run| part(run.0.contains(&anomaly))));
+        let rate = |anomaly: Anomaly| {
+            (anomaly, mean(&|run| part(run.0.contains(&anomaly))).with_bound(1.0))
+        };
         AnomalyRates {
             level,
             rates: Anomaly::ALL.into_iter().map(rate).collect(),
-            serializable: mean(&|run| part(run.1)),
+            serializable: mean(&|run| part(run.1)).with_bound(1.0),
             aborted: mean(&|run| run.2),
         }
     }

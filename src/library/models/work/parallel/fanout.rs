@@ -3,9 +3,12 @@
 
 use crate::run::BATCH;
 use pillars_core::checks::{fraction, positive};
+use pillars_core::doubt::Doubt;
 use pillars_core::latency::Latency;
 use pillars_core::roots::Bracket;
 use pillars_core::sim::integral::integral;
+use pillars_core::sim::pooled;
+use pillars_core::sim::steady::heavy_tail;
 use pillars_core::sim::{Distribution, Estimate, Histogram, Rng, Trials, replicate};
 use std::collections::BTreeMap;
 
@@ -229,6 +232,11 @@ impl Fanout {
             let count = customers as f64;
             (sum / count, 1.0 + hedged as f64 / (count * self.leaves as f64), latencies, few)
         });
+        if self.hedge.is_none() {
+            let draws = replications as f64 * customers as f64 * self.leaves as f64;
+            let doubt = self.leaf.parts().iter().find_map(|(_, leaf)| heavy_tail(leaf, 1, draws));
+            doubt.iter().for_each(Doubt::raise);
+        }
         Latencies {
             mean: Estimate::of(&runs.iter().map(|run| run.0).collect::<Vec<_>>()),
             asked: Estimate::of(&runs.iter().map(|run| run.1).collect::<Vec<_>>()),
@@ -241,15 +249,17 @@ impl Fanout {
 impl Latencies {
     /// The share of requests (0 to 1) that took longer than `t` units of time.
     pub fn exceeds(&self, t: f64) -> Estimate {
+        let requests = self.runs[0].len() as f64;
         if let Some(few) = &self.few {
             let longer = |run: &BTreeMap<u64, u64>| {
                 let longer = run.iter().filter(|(latency, _)| f64::from_bits(**latency) > t);
                 longer.map(|(_, count)| *count).sum::<u64>() as f64
                     / run.values().sum::<u64>() as f64
             };
-            return Estimate::of(&few.iter().map(longer).collect::<Vec<_>>());
+            return Estimate::of(&few.iter().map(longer).collect::<Vec<_>>()).with_bound(requests);
         }
         Estimate::of(&self.runs.iter().map(|run| run.exceeds(t)).collect::<Vec<_>>())
+            .with_bound(requests)
     }
 
     /// The `p`-quantile of the latency, in units of time: use 0.99 for the 99th percentile.
@@ -259,7 +269,7 @@ impl Latencies {
     #[track_caller]
     pub fn quantile(&self, p: f64) -> Estimate {
         fraction("Latencies::quantile", p);
-        Estimate::of(&self.runs.iter().map(|run| run.quantile(p)).collect::<Vec<_>>())
+        pooled::quantile(&self.runs, p)
     }
 }
 

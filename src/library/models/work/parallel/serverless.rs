@@ -56,7 +56,11 @@ impl Serverless {
         let of = |part: fn(&(f64, f64, f64)) -> f64| {
             Estimate::of(&runs.iter().map(part).collect::<Vec<_>>())
         };
-        Invocations { cold: of(|run| run.0), latency: of(|run| run.1), instances: of(|run| run.2) }
+        Invocations {
+            cold: of(|run| run.0).with_bound(trials.customers as f64),
+            latency: of(|run| run.1),
+            instances: of(|run| run.2),
+        }
     }
 
     fn run(&self, seed: u64, replication: u64, warmup: usize, counted: usize) -> (f64, f64, f64) {

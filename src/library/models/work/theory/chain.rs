@@ -56,7 +56,7 @@ pub(super) fn of(queue: &Queue) -> Result<Theory, TheoryError> {
             break;
         }
         if n == MOST_STATES {
-            return Err(match comes < goes {
+            return Err(match comes < goes || queue.capacity.is_some() || impatience > 0.0 {
                 true => TheoryError::Unknown("a queue with more than ten million states"),
                 // Balking can keep an overloaded queue stable, but not this one.
                 false => TheoryError::Unstable { servers, offered: comes / service },

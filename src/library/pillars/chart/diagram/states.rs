@@ -5,7 +5,7 @@ use super::super::placing::{Area, Point};
 use super::sketch::{arc, light};
 use super::{CENTRE, Diagram, TOP, WIDTH};
 use crate::text::printable;
-use crate::tools::number::{grouped, short};
+use crate::tools::number::{self, grouped};
 use plotters::style::WHITE;
 use std::collections::BTreeMap;
 
@@ -40,7 +40,7 @@ impl Diagram {
         let layout = Layout::grid(&names).unwrap_or_else(|| Layout::row(&names));
         let is_drawn = |state: &usize| layout.centres.contains_key(state);
         let moves: Vec<_> = moves.iter().filter(|it| is_drawn(&it.0) && is_drawn(&it.1)).collect();
-        let arrow = |(from, to, weight): &&_| layout.arrow(*from, *to, short(*weight, 3));
+        let arrow = |(from, to, weight): &&_| layout.arrow(*from, *to, number::label(*weight, 3));
         let arrows: Vec<Arrow> = moves.iter().map(arrow).collect();
 
         let labels = || arrows.iter().map(|arrow| &arrow.label_at);
@@ -50,7 +50,7 @@ impl Diagram {
         let moved = |(x, y): Point| (x, y + down);
 
         let told = moves.iter().map(|(from, to, weight)| {
-            format!("{} to {}: {}", names[*from], names[*to], short(*weight, 3))
+            format!("{} to {}: {}", names[*from], names[*to], number::label(*weight, 3))
         });
         let words = format!("Transitions from {}.", told.collect::<Vec<_>>().join("; "));
         let words = if moves.is_empty() { "No transitions.".to_owned() } else { words };

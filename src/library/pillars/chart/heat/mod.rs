@@ -7,7 +7,7 @@ use super::checks;
 use super::figure;
 use crate::display::{Bundle, Rich};
 use crate::text::printable;
-use pillars_models::tools::number::{short, thousands};
+use pillars_models::tools::number::{digits_for, label, thousands};
 use std::fmt::Display;
 
 pub(super) use grid::Grid;
@@ -36,6 +36,8 @@ pub struct HeatMap {
     limits: Option<(f64, f64)>,
     /// The texts that get the first hues.
     first_texts: Vec<String>,
+    /// The significant digits of the numbers.
+    digits: usize,
 }
 
 /// The content of a square of a [`HeatMap`]. It is made from an `f64`, from a text, from a pair of
@@ -51,6 +53,18 @@ impl From<f64> for Square {
         Self { number: Some(number), text: String::new() }
     }
 }
+
+macro_rules! whole_numbers {
+    ($($whole:ty),*) => {$(
+        impl From<$whole> for Square {
+            fn from(number: $whole) -> Self {
+                (number as f64).into()
+            }
+        }
+    )*};
+}
+
+whole_numbers!(i32, i64, u32, u64, usize);
 
 impl From<&str> for Square {
     fn from(text: &str) -> Self {
@@ -117,6 +131,8 @@ impl HeatMap {
                 "HeatMap::new: there is room for at most {MOST} {what}; choose larger steps"
             );
         }
+        let [columns, rows] =
+            [columns, rows].map(|names| names.into_iter().map(rounded).collect::<Vec<_>>());
         let mut squares = vec![];
         for (row, row_name) in rows.iter().enumerate() {
             for (column, name) in columns.iter().enumerate() {
@@ -133,8 +149,20 @@ impl HeatMap {
                 squares.push(square);
             }
         }
+        let digits = digits_for(squares.iter().filter_map(|square| square.number), 3);
         let (title, [x, y, unit]) = (title.to_owned(), <[String; 3]>::default());
-        Self { title, x, y, unit, columns, rows, squares, limits: None, first_texts: vec![] }
+        Self {
+            title,
+            x,
+            y,
+            unit,
+            columns,
+            rows,
+            squares,
+            limits: None,
+            first_texts: vec![],
+            digits,
+        }
     }
 
     /// Says what the columns stand for.
@@ -182,7 +210,7 @@ impl HeatMap {
     /// The number of a square as it is shown, or an empty text.
     fn number(&self, square: &Square) -> String {
         let Some(number) = square.number else { return String::new() };
-        format!("{} {}", thousands(&short(number, 3)), self.unit).trim_end().to_owned()
+        format!("{} {}", thousands(&label(number, self.digits)), self.unit).trim_end().to_owned()
     }
 
     /// The numbers that get the faintest and the strongest colour, unless all numbers are equal.
@@ -202,6 +230,12 @@ impl HeatMap {
         }
         texts
     }
+}
+
+/// A name without the rounding error of a computed number: 0.3 for 0.30000000000000004.
+fn rounded(name: String) -> String {
+    let is_long = name.split_once('.').is_some_and(|(_, places)| places.len() > 10);
+    name.parse().ok().filter(|_| is_long).map_or(name, |number| label(number, 9))
 }
 
 impl Rich for HeatMap {

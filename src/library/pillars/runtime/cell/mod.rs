@@ -57,6 +57,7 @@ fn whole_erased(cell: &mut dyn FnMut()) {
     interrupt::clear();
     interrupt::was_met();
     pillars_models::tools::progress::begin_cell();
+    pillars_models::tools::doubt::begin_cell();
     // Panics of threads that an earlier cell left running are kept, and reported with this cell.
     fault::begin_cell();
     #[cfg(all(target_os = "linux", feature = "notebook"))]
@@ -74,6 +75,7 @@ fn whole_erased(cell: &mut dyn FnMut()) {
         Err(payload) => Some(fault_of(payload.as_ref())),
     };
     fault = fault::unanswered().or(fault);
+    display::doubts::end_cell();
     interrupt::clear();
     end_with_variables(Outcome {
         fault,

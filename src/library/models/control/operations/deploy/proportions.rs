@@ -124,6 +124,6 @@ impl ProportionTest {
             }
             alarms as f64 / trials.customers as f64
         });
-        Estimate::of(&alarms)
+        Estimate::of(&alarms).with_bound(trials.customers as f64)
     }
 }

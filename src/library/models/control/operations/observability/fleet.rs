@@ -19,7 +19,7 @@ pub struct FleetRun {
     pub averaged: Estimate,
     /// The largest of the hosts' quantiles.
     pub greatest: Estimate,
-    /// The quantile of the merged sketches of all hosts.
+    /// The quantile of the merged sketches of all hosts, as a dashboard shows it for one run on average.
     pub merged: Estimate,
 }
 

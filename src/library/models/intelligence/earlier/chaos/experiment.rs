@@ -101,7 +101,7 @@ impl ChaosExperiment {
             (0..replications as u64).map(|n| self.replication(fault, seed, n)).collect();
         let part = |verdict: ChaosVerdict| {
             let is = |run: &ChaosRun| f64::from(u8::from(run.verdict == verdict));
-            Estimate::of(&all.iter().map(is).collect::<Vec<_>>())
+            Estimate::of(&all.iter().map(is).collect::<Vec<_>>()).with_bound(1.0)
         };
         ChaosSurvey {
             held: part(ChaosVerdict::Held),

@@ -4,6 +4,7 @@ use super::NoFormula;
 use pillars_core::checks::{at_least, fraction, not_negative, positive};
 use pillars_core::roots::Bracket;
 use pillars_core::sim::{Distribution, Estimate, Rng, Trials, replicate};
+use pillars_core::sim::{Histogram, pooled};
 use pillars_core::sorting::sort_numbers;
 use statrs::function::factorial::ln_binomial;
 
@@ -359,13 +360,20 @@ impl Replication {
     /// time averages.
     pub fn simulate(&self, trials: Trials) -> Writes {
         let runs = replicate(trials.replications, |replication| self.run(trials, replication));
+        let (runs, latencies): (Vec<_>, Vec<_>) = runs.into_iter().unzip();
         let of = |part: usize| Estimate::of(&runs.iter().map(|run| run[part]).collect::<Vec<_>>());
-        Writes { latency: of(0), p99: of(1), lost: of(2), harmless: of(3), stale: of(4) }
+        let [harmless, stale] = [2, 3].map(|part| of(part).with_bound(trials.customers as f64));
+        Writes {
+            latency: of(0),
+            p99: pooled::quantile(&latencies, 0.99),
+            lost: of(1),
+            harmless,
+            stale,
+        }
     }
 
-    /// Returns the mean latency, its 99th percentile, the lost writes, and the shares of harmless crashes and stale
-    /// reads.
-    fn run(&self, trials: Trials, replication: u64) -> [f64; 5] {
+    /// Returns the mean latency, the lost writes, the shares of harmless crashes and stale reads, and all latencies.
+    fn run(&self, trials: Trials, replication: u64) -> ([f64; 4], Histogram) {
         let Trials { customers, warmup, seed, .. } = trials;
         let mut arrivals = Rng::new(seed, replication, "writes");
         let mut delays = Rng::new(seed, replication, "delays");
@@ -412,9 +420,9 @@ impl Replication {
         }
         let count = customers as f64;
         let latency = latencies.iter().sum::<f64>() / count;
-        let rank = ((0.99 * count).ceil() as usize).clamp(1, customers) - 1;
-        let (_, p99, _) = latencies.select_nth_unstable_by(rank, f64::total_cmp);
-        [latency, *p99, lost as f64 / count, harmless as f64 / count, stale as f64 / count]
+        let mut histogram = Histogram::default();
+        latencies.iter().for_each(|latency| histogram.record(*latency));
+        ([latency, lost as f64 / count, harmless as f64 / count, stale as f64 / count], histogram)
     }
 
     /// Fills `arrives` with the time at which a write reaches each replica. Returns the time of the acknowledgement.

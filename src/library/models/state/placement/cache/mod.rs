@@ -238,7 +238,7 @@ impl Cache {
             };
             hits as f64 / customers as f64
         });
-        Estimate::of(&hits)
+        Estimate::of(&hits).with_bound(trials.customers as f64)
     }
 
     /// Sends the requests of a trace to the cache, which is empty at first. An item is any number.

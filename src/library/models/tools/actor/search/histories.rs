@@ -73,9 +73,9 @@ impl<'a> Histories<'a> {
     /// Which kinds of call have got a reply in some history.
     pub fn successes(&self) -> Successes {
         let (mut successes, mut texts) = (Successes::default(), BTreeSet::new());
-        for (call, has_reply) in self.all.iter().flat_map(|it| it.ledger.calls()) {
-            if texts.insert((call.fingerprint(), has_reply)) {
-                successes.add(&self.design.object.call_text(call), has_reply);
+        for (call, fate) in self.all.iter().flat_map(|it| it.ledger.calls()) {
+            if texts.insert((call.fingerprint(), fate)) {
+                successes.add(&self.design.object.call_text(call), fate);
             }
         }
         successes

@@ -5,7 +5,8 @@ use super::super::gaps::Gaps;
 use super::progress::Progress;
 use super::result::{counted, up_to};
 use super::stalls::Allowance;
-use crate::fuzz::Consistency;
+use crate::cluster::KEPT;
+use crate::fuzz::{Consistency, PARTIAL};
 use crate::verdict::Judgement;
 use pillars_core::number::grouped;
 
@@ -18,6 +19,7 @@ const RESTLESS: &str = "the nodes do not settle within the states that were sear
                         system, or ask for search().safety_only()";
 const UNCOMPARED: &str =
     "no two reads were compared; fuzz the system, or ask for search().safety_only()";
+const UNREAD: &str = "no read by settled nodes followed an update; fuzz the system";
 const REMEMBERS: &str = "they remember the past, and only fuzz checks them";
 
 pub(super) const CHANCE: &str = "Progress relies on chance: a run without it exists, but needs bad \
@@ -73,6 +75,18 @@ impl Evidence<'_> {
             });
         let implied = new_call.into_iter().chain(eventual);
         all.extend(implied.filter(|(_, doubt)| doubt.is_none() || !self.is_bounded));
+        all.extend(
+            design
+                .fuzzer
+                .keeps_updates
+                .then(|| (KEPT, unless(has_settled && progress.met.has_read, UNREAD))),
+        );
+        all.extend(
+            design
+                .fuzzer
+                .survives_partial_partitions
+                .then(|| (PARTIAL, Some("only fuzz checks it".to_owned()))),
+        );
         all
     }
 

@@ -1,8 +1,11 @@
 //! The model checker for systems of actors.
 
+mod calm;
 mod chance;
+mod crashing;
 mod deadlines;
 mod explore;
+mod further;
 mod histories;
 mod judged;
 mod loops;

@@ -185,6 +185,7 @@ impl Progress {
     fn meets(&mut self, met: Met) {
         self.met.due |= met.due;
         self.met.has_probed |= met.has_probed;
+        self.met.has_read |= met.has_read;
         self.met.has_compared |= met.has_compared;
         self.met.is_restless |= met.is_restless;
         self.met.relies_on_chance |= met.relies_on_chance;

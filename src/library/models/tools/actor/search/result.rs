@@ -156,6 +156,9 @@ pub struct ModelCheck {
     pub(super) promises: Judgement,
     /// The bounds within which progress was checked, in words, if it was.
     pub(super) progress: Option<String>,
+    pub(super) has_progress_with_crash: bool,
+    /// Sentences that end the verdict.
+    pub(super) remarks: Vec<String>,
     pub(super) has_clients: bool,
     /// Whether a coarse search was asked for.
     pub(super) is_coarse: bool,
@@ -188,7 +191,18 @@ impl ModelCheck {
         self.goal.is_some() && has_found_nothing && self.searches.iter().all(is_complete)
     }
 
-    fn is_finished(&self) -> bool {
+    /// Whether safety is checked with crashes, and progress only without them.
+    pub(super) fn lacks_crashes(&self) -> bool {
+        let has_crashes = self.searches.iter().any(|it| it.is_complete() && it.bounds.crashes > 0);
+        has_crashes && self.progress.is_some() && !self.has_progress_with_crash
+    }
+
+    /// Adds to the verdict which kinds of call are left out and why, if some are.
+    pub(super) fn leaves_out(&mut self, why: Option<String>) {
+        self.remarks.extend(why.map(|why| format!("Not checked: {why}.")));
+    }
+
+    pub(super) fn is_finished(&self) -> bool {
         // Bounds within which nothing happens prove nothing about a system that can do more.
         let is_done =
             |it: &Coverage| it.is_complete() || self.is_coarse && it.end == SearchEnd::Coarse;
@@ -240,8 +254,12 @@ impl ModelCheck {
         &self.assumptions
     }
 
-    /// The result in a sentence or two.
+    /// The result in a few sentences.
     pub fn verdict(&self) -> String {
+        [&[self.headline()], &self.remarks[..]].concat().join(" ")
+    }
+
+    fn headline(&self) -> String {
         match (&self.found, &self.goal) {
             (Some(found), Some(goal)) if found.holds() => {
                 format!("The goal “{goal}” is reached after {} steps.", found.steps().len())
@@ -279,6 +297,11 @@ impl ModelCheck {
                 it.promise, it.why
             ),
             None if progress.is_none() => format!("Safety only. No promise is broken {bounds}."),
+            None if self.lacks_crashes() => format!(
+                "No promise is broken in the runs without a crash that were searched. Safety alone is checked \
+                 {bounds}. {}",
+                progress.unwrap_or_default().trim_end()
+            ),
             None => format!(
                 "No promise is broken {bounds}. {}",
                 progress.unwrap_or_default().trim_end()
@@ -287,7 +310,7 @@ impl ModelCheck {
     }
 
     /// The widest bounds that were searched completely, as the end of a clause.
-    fn complete_bounds(&self) -> String {
+    pub(super) fn complete_bounds(&self) -> String {
         let words = |it: &Coverage| {
             let Bounds { requests, crashes, timeouts } = it.bounds;
             let all = [(requests, "request"), (crashes, "crash"), (timeouts, "timeout")];

@@ -17,7 +17,7 @@ use super::result::{Bounds, Coverage, ModelCheck, SearchEnd};
 use super::rising::{Next, Rising};
 use super::space::{Limits, Space};
 use crate::cluster::Seen;
-use crate::fuzz::{Consistency, FaultKind};
+use crate::fuzz::{Consistency, FaultKind, Successes};
 use pillars_core::deadline::Deadline;
 use pillars_core::watchdog::Watch;
 use std::sync::Arc;
@@ -49,8 +49,10 @@ const STARTS: usize = 10_000;
 pub(in super::super) struct Stages {
     pub design: Arc<Design>,
     /// The steps from whose end the search continues, or none.
-    before: Vec<Step>,
+    pub before: Vec<Step>,
     pub bounds: Option<Bounds>,
+    /// The most that bounds may rise to.
+    pub ceiling: Option<Bounds>,
     pub depth: usize,
     pub is_coarse: bool,
     pub is_safety_only: bool,
@@ -78,6 +80,7 @@ impl Stages {
             design,
             before,
             bounds,
+            ceiling: None,
             depth: usize::MAX,
             is_coarse: false,
             is_safety_only: false,
@@ -89,7 +92,8 @@ impl Stages {
         }
     }
 
-    pub fn run(&self) -> Result<ModelCheck, String> {
+    /// The check with the calls of the design, and what has become of them.
+    pub fn check(&self) -> Result<(ModelCheck, Successes), String> {
         let _watch = Watch::begin();
         let (design, goal) = (&*self.design, self.goal.as_ref());
         let mut space = Space::new(design, Network::for_safety(design), &self.prunes, goal);
@@ -108,7 +112,8 @@ impl Stages {
         let waits_in_vain = space.network.timers_wait && !space.has_been_quiet;
         drop(space);
         let has_failed = |it: &Coverage| matches!(it.end, SearchEnd::Flood | SearchEnd::Time);
-        let is_open = self.bounds.is_none() && goal.is_none() && self.before.is_empty();
+        let is_open =
+            self.bounds.or(self.ceiling).is_none() && goal.is_none() && self.before.is_empty();
         let has_timed_calls = design.object.has_clients() && seen.set != 0;
         if found.is_none() && is_open && has_timed_calls && !searches.iter().any(has_failed) {
             found = self.narrow(
@@ -124,7 +129,8 @@ impl Stages {
             if searches.iter().any(has_failed) {
                 return Progress::unfinished();
             }
-            let (prunes, bounds, states) = (&self.prunes[..], self.bounds, self.states);
+            let (prunes, bounds, states) =
+                (&self.prunes[..], self.bounds.or(self.ceiling), self.states);
             let worlds: Vec<World> = starts.iter().map(|start| self.world(start)).collect();
             Searches { design, prunes, bounds, states, limits }.run(&worlds)
         });
@@ -148,8 +154,11 @@ impl Stages {
             || self.is_safety_only;
         let evidence = Evidence { design, has_logs, progress: progress.as_ref(), is_bounded };
         let chance = progress.as_ref().filter(|it| it.met.relies_on_chance).map(|_| CHANCE);
-        Ok(ModelCheck {
+        let reached = progress.as_ref().and_then(|it| it.complete);
+        let check = ModelCheck {
             searches,
+            has_progress_with_crash: reached.is_some_and(|(allowance, ..)| allowance.crashes > 0),
+            remarks: vec![],
             is_coarse: self.is_coarse,
             has_clients: design.object.has_clients(),
             promises: evidence.judgement(&gaps),
@@ -162,7 +171,8 @@ impl Stages {
                 evidence.safety().join("; "),
                 evidence.described()
             ),
-        })
+        };
+        Ok((check, successes))
     }
 
     fn limits(&self) -> Limits {
@@ -228,7 +238,7 @@ impl Stages {
         while let Some(Next { bounds, estimate, is_coarse, is_only }) = rising.next() {
             // One search may not use up everything, unless it is the only one.
             let share = if is_only { limits.states } else { limits.states / 2 };
-            if share < (all / 25).max(1) {
+            if share < (all / 25).max(1) || self.ceiling.is_some_and(|most| !most.include(bounds)) {
                 continue;
             }
             // A complete search that is much larger than expected gives way to a coarse one.

@@ -70,6 +70,8 @@ pub(super) struct Met {
     /// The promises that have come due.
     pub due: u32,
     pub has_probed: bool,
+    /// Whether a probe has read after an acknowledged update.
+    pub has_read: bool,
     pub has_compared: bool,
     /// Whether nodes that never rest have gone without a probe.
     pub is_restless: bool,
@@ -203,7 +205,9 @@ impl<'s, 'a> Stalls<'s, 'a> {
         if is_due && rests && waits {
             return Ok(Some(Ending::Rest));
         }
-        if rest.reply == DIFFERS {
+        let misses_update = self.misses_update(&sites, rest);
+        self.met.has_read |= misses_update.is_some();
+        if rest.reply == DIFFERS || misses_update == Some(true) {
             return Ok(Some(if rests { Ending::Rest } else { Ending::Late }));
         }
         let look = self.space.look(&sites, rest.history, 0).0;
@@ -232,11 +236,31 @@ impl<'s, 'a> Stalls<'s, 'a> {
             if is_due && rests && !rest.is_probed() && design.must_answer() {
                 self.probe(&sites, Rest { faults: PROBING, ..rest });
             }
-        } else if rest.faults == PROBING && rest.reply != 0 {
+        } else if rest.faults == PROBING
+            && rest.reply != 0
+            && design.fuzzer.consistency == Consistency::Eventual
+        {
             self.probe(&sites, Rest { faults: COMPARING, ..rest });
         }
         self.edges.push(edges);
         self.space.trouble().map_or(Ok(None), Err)
+    }
+
+    /// Whether the first probe is a read whose reply misses an acknowledged update.
+    fn misses_update(&self, sites: &[u32], rest: Rest) -> Option<bool> {
+        let space = &self.space;
+        let are_all_up = || sites.iter().all(|site| space.sites.node(*site).is_up);
+        if rest.faults != PROBING
+            || rest.reply == 0
+            || !space.design.must_show_updates(are_all_up())
+        {
+            return None;
+        }
+        let ledger = &space.histories.all[rest.history as usize].ledger;
+        match space.sites.reactions.stimuli[rest.read as usize - 1].action {
+            Action::Request { request, .. } => space.design.object.misses_update(ledger, request),
+            _ => None,
+        }
     }
 
     /// Adds the states after each request that can be this probe.
@@ -251,9 +275,10 @@ impl<'s, 'a> Stalls<'s, 'a> {
                 Action::Request { call, .. } => Some(call),
                 _ => None,
             };
-            let (own, is_eventual) =
-                (call(choice.1.stimulus), design.fuzzer.consistency == Consistency::Eventual);
-            let is_read = is_eventual && own.is_some_and(|it| design.object.is_read(it));
+            let own = call(choice.1.stimulus);
+            let is_judged =
+                design.fuzzer.consistency == Consistency::Eventual || design.fuzzer.keeps_updates;
+            let is_read = is_judged && own.is_some_and(|it| design.object.is_read(it));
             let is_same = || own.map(|it| it.bytes()) == call(rest.read - 1).map(|it| it.bytes());
             if rest.faults == PROBING || is_same() {
                 let read = if is_read { choice.1.stimulus + 1 } else { 0 };
@@ -331,6 +356,7 @@ impl<'s, 'a> Stalls<'s, 'a> {
             && let Some((_, Some(reply))) = answers.iter().find(|it| it.0 == *request)
         {
             let reply = self.replies.number(&[&[0], &reply.bytes()[..]].concat()).0;
+
             self.met.has_compared |= rest.faults == COMPARING;
             rest.reply =
                 if rest.faults == PROBING || reply == rest.reply { reply } else { DIFFERS };

@@ -75,7 +75,7 @@ impl Walks<'_> {
         let serving = self.design.roles.serving();
         let node = Some(random.below(serving)).filter(|node| world.nodes[*node].is_up)?;
         let (client, request) = world.ledger.next_at(node, serving);
-        let call = (self.call)(world.ledger.requests().count(), random);
+        let call = (self.call)(world.ledger.requests().count(), random)?;
         Some(Step::new(node, Action::Request { client, request, call }))
     }
 

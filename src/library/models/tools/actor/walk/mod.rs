@@ -71,8 +71,8 @@ const FEW: usize = 8;
 
 pub(super) struct Walks<'a> {
     pub design: &'a Arc<Design>,
-    /// Draws the call with a number.
-    pub call: &'a (dyn Fn(usize, &mut Rng) -> Value + Sync),
+    /// Draws the call with a number, if there is one.
+    pub call: &'a (dyn Fn(usize, &mut Rng) -> Option<Value> + Sync),
     pub crashes: bool,
     /// Whether a run that breaks a promise is shortened.
     pub shortens: bool,

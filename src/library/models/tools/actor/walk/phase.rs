@@ -107,7 +107,7 @@ impl Habits {
         &self,
         world: &World,
         last: Option<&Phase>,
-        call: &dyn Fn(usize, &mut Rng) -> Value,
+        call: &dyn Fn(usize, &mut Rng) -> Option<Value>,
         random: &mut Rng,
     ) -> Phase {
         let (design, answered) = (world.design, world.ledger.answered);
@@ -140,7 +140,7 @@ impl Habits {
                 any(&apt(Kind::Timers), random).filter(|_| design.policy.has_client_nodes());
             return Phase {
                 focus: driven.unwrap_or(at),
-                cause: Cause::Serve(at, call(made, random)),
+                cause: call(made, random).map_or(Cause::Resume, |call| Cause::Serve(at, call)),
                 ..phase
             };
         }
@@ -152,7 +152,9 @@ impl Habits {
             Kind::Calls => {
                 let count =
                     if chance(0.2, random) { log_uniform(2.0, 48.0, random) as usize } else { 1 };
-                Cause::Calls((made..made + count).map(|number| call(number, random)).collect())
+                Cause::Calls(
+                    (made..made + count).filter_map(|number| call(number, random)).collect(),
+                )
             }
             Kind::Timers => Cause::Timers(log_uniform(1.0, 3.5, random) as usize),
             Kind::Crash => Cause::Crash([0, 1, usize::MAX, usize::MAX][random.below(4)]),

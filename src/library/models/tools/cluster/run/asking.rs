@@ -77,7 +77,7 @@ impl Run<'_> {
         } else if now >= scenario.until {
             return;
         } else {
-            self.nodes.clients().invoke(
+            let has_call = self.nodes.clients().invoke(
                 client,
                 self.made,
                 Mix::of(scenario, reads),
@@ -85,6 +85,9 @@ impl Run<'_> {
                 now,
             );
             self.made += 1;
+            if !has_call {
+                return self.goes_on(client);
+            }
         }
         let (node, request) = (client % scenario.roles[0], self.requests.len());
         self.requests.push((client, Asked { node, is_final }));

@@ -202,7 +202,7 @@ impl BlockingWindow {
         let runs = replicate(transactions, |number| self.one(number));
         let part = |of: &dyn Fn(&(bool, bool, f64)) -> bool| {
             let values: Vec<f64> = runs.iter().map(|run| f64::from(u8::from(of(run)))).collect();
-            Estimate::of(&values)
+            Estimate::of(&values).with_bound(1.0)
         };
         let (blocked, committed) = (part(&|run| run.0), part(&|run| run.1));
         let mut times: Vec<f64> = runs.iter().map(|run| run.2).collect();

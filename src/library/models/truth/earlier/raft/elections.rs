@@ -233,6 +233,7 @@ impl Elections {
     pub fn split_votes(&self, count: usize, seed: u64) -> Estimate {
         let split = |election: &Election| f64::from(u8::from(election.terms > 1));
         Estimate::of(&self.trials(count, seed).iter().map(split).collect::<Vec<_>>())
+            .with_bound(1.0)
     }
 
     /// Returns the probability that the vote of a term is split, by the formula of section 9.2.

@@ -107,8 +107,8 @@ impl TimeSources {
             by_mean: over(0),
             by_median: over(1),
             by_intersection: over(2),
-            holds: over(3),
-            outvoted: over(4),
+            holds: over(3).with_bound(1.0),
+            outvoted: over(4).with_bound(1.0),
         }
     }
 

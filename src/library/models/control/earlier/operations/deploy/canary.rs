@@ -175,7 +175,7 @@ impl Canary {
             sums.map(|sum| sum / trials.customers as f64)
         });
         let of = |part: usize| Estimate::of(&runs.iter().map(|run| run[part]).collect::<Vec<_>>());
-        CanaryRun { alarms: of(0), looks: of(1), failed: of(2) }
+        CanaryRun { alarms: of(0).with_bound(trials.customers as f64), looks: of(1), failed: of(2) }
     }
 }
 

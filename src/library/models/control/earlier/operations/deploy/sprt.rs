@@ -165,6 +165,6 @@ impl Sprt {
             [alarms, requests].map(|sum| sum / trials.customers as f64)
         });
         let of = |part: usize| Estimate::of(&runs.iter().map(|run| run[part]).collect::<Vec<_>>());
-        SprtRun { alarms: of(0), requests: of(1) }
+        SprtRun { alarms: of(0).with_bound(trials.customers as f64), requests: of(1) }
     }
 }

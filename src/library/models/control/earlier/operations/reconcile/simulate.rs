@@ -3,6 +3,7 @@
 use super::{Controller, Glance, Reconcile};
 use pillars_core::checks::{at_least, positive};
 use pillars_core::columns::Columns;
+use pillars_core::sim::pooled;
 use pillars_core::sim::{Calendar, Estimate, Histogram, Rng, Trials, replicate};
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -69,23 +70,24 @@ impl Reconcile {
             run.account_all(begin + changes);
             let all = changes * self.objects as f64;
             let spells = run.spells.len().max(1) as f64;
-            [
+            let means = [
                 run.wrong / all,
                 run.off / all,
                 run.spell_time / spells,
-                if run.spells.is_empty() { 0.0 } else { run.spells.quantile(0.99) },
                 run.looks as f64 / changes,
                 run.backlog as f64,
-            ]
+            ];
+            (means, run.spells)
         });
+        let (runs, spells): (Vec<_>, Vec<_>) = runs.into_iter().unzip();
         let of = |part: usize| Estimate::of(&runs.iter().map(|run| run[part]).collect::<Vec<_>>());
         Reconciled {
             wrong: of(0),
             off: of(1),
             spell: of(2),
-            spell_p99: of(3),
-            looks: of(4),
-            backlog: of(5),
+            spell_p99: pooled::quantile(&spells, 0.99),
+            looks: of(3),
+            backlog: of(4),
         }
     }
 

@@ -125,7 +125,7 @@ impl DelayScheduling {
             sums.map(|sum| sum / (trials.customers * self.tasks) as f64)
         });
         let of = |part: usize| Estimate::of(&runs.iter().map(|run| run[part]).collect::<Vec<_>>());
-        Placed { local: of(0), skipped: of(1) }
+        Placed { local: of(0).with_bound(trials.customers as f64), skipped: of(1) }
     }
 
     /// The number of local tasks of one job, and of its skipped offers.

@@ -1,0 +1,92 @@
+//! The settings of a scenario that have no effect on its runs.
+
+use super::faults::Fault;
+use super::scenario::Scenario;
+use super::workload::Workload;
+use pillars_core::doubt::unused;
+
+impl Scenario {
+    /// Raises a doubt for each setting that runs with the object `O` ignore.
+    pub(crate) fn check_use<O: Workload>(&self) {
+        let has_keys = self.keys == 1 || O::read_all(1) != O::read_all(3);
+        self.check_settings(O::HAS_CLIENTS, has_keys);
+    }
+
+    fn check_settings(&self, has_clients: bool, has_keys: bool) {
+        if self.origin.is_generated {
+            return;
+        }
+
+        // A run lasts until its faults are over, so only clients can miss one.
+        let periods = || self.faults.iter().map(Fault::during);
+        // An earlier fault can keep their last requests open until the timeout.
+        let open = periods()
+            .filter(|it| it.start < self.until)
+            .fold(self.until, |open, it| open.max(it.end));
+        if has_clients && periods().any(|it| it.start >= open.min(self.until + self.timeout)) {
+            unused(
+                "A fault begins after the clients have stopped, so no request meets it; raise `until`.",
+            );
+        }
+        let end = if has_clients { self.until } else { self.settled().end };
+        if self.jumps.iter().any(|jump| jump.at >= end) {
+            unused("A clock jumps after the end of the scenario; raise `until`.");
+        }
+        if self
+            .faults
+            .iter()
+            .any(|fault| matches!(fault, Fault::Cut { links, .. } if links.is_empty()))
+        {
+            unused("A partition cuts no link; put different nodes on each of its sides.");
+        }
+        if self.origin.replaces_regions {
+            unused(
+                "A second call of `regions` has replaced the first; name all regions in one call.",
+            );
+        }
+        if self.regions.as_ref().is_some_and(|(of, _)| of.iter().all(|region| *region == of[0])) {
+            unused(
+                "`regions` has no effect, because all nodes are in one region; name two, or set the `latency`.",
+            );
+        }
+        if !has_keys {
+            unused(
+                "`keys` has no effect, because the object has no keys; leave it out, or use `KeyValueSpec`.",
+            );
+        }
+    }
+
+    /// Raises a doubt if the scenario describes disks, which replicas do not have.
+    pub(super) fn check_without_disks(&self) {
+        if self.origin.has_disk {
+            unused(
+                "`disk` has no effect, because a `Replica` does not sync; leave it out, or write an `Actor`.",
+            );
+        }
+    }
+
+    /// The scenario with the seed of some trials, which replaces its own.
+    pub(crate) fn reseeded(self, seed: u64) -> Self {
+        if self.origin.has_seed && self.seed != seed && !self.origin.is_generated {
+            unused(
+                "`simulate` uses the seed of its trials, and not that of the scenario; set it with `Trials::seed`.",
+            );
+        }
+        self.seed(seed)
+    }
+
+    /// Marks settings that were drawn at random, and so need not all matter.
+    pub(crate) fn generated(mut self) -> Self {
+        self.origin.is_generated = true;
+        self
+    }
+}
+
+/// How the settings of a scenario were made.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Origin {
+    pub has_seed: bool,
+    pub has_disk: bool,
+    pub replaces_regions: bool,
+    pub is_generated: bool,
+}

@@ -1,0 +1,51 @@
+//! What a chart does not draw: values outside its limits, gaps in its lines, and doubts.
+
+use super::scale::ROUNDING;
+use super::{Chart, Kind, Point, Series};
+use crate::text::some_of;
+use pillars_models::tools::number::{digits_for, label, thousands};
+
+/// A sentence for each of them.
+pub fn sentences(chart: &Chart) -> Vec<String> {
+    let gaps = chart.series.iter().filter(|series| !series.gaps.is_empty()).map(|series| {
+        let xs: Vec<f64> = series.gaps.iter().map(|(_, x)| *x).collect();
+        format!("“{}” has no finite value at {}.", series.name, some_of(&xs))
+    });
+    let outside: Vec<String> =
+        chart.series.iter().filter_map(|series| outside(chart, series)).collect();
+    let outside =
+        (!outside.is_empty()).then(|| format!("Values outside the axes: {}.", outside.join("; ")));
+    outside.into_iter().chain(gaps).chain(chart.doubts.iter().map(ToString::to_string)).collect()
+}
+
+/// Where a series leaves the plot, as a clause.
+fn outside(chart: &Chart, series: &Series) -> Option<String> {
+    let ends = |limits: Option<(f64, f64)>| {
+        let (low, high) = limits.unwrap_or((f64::NEG_INFINITY, f64::INFINITY));
+        let slack = ROUNDING * low.abs().max(high.abs());
+        (low - slack, high + slack)
+    };
+    // A histogram names the values outside its ranges itself, and an empty range has no bar.
+    let is_histogram = series.kind == Kind::Histogram;
+    let points = || series.points.iter().filter(|point| !is_histogram || point.y > 0.0);
+    let ((left, right), (bottom, top)) =
+        (ends(chart.x.limits.filter(|_| !is_histogram)), ends(chart.y.limits));
+    let is_across = |point: &&Point| (left..=right).contains(&point.x);
+    let ys = || points().filter(is_across).map(|point| point.y);
+    let number = |y: f64, limit: f64| thousands(&label(y, digits_for([y, limit], 3)));
+
+    let sides = [
+        ys().reduce(f64::max)
+            .filter(|y| *y > top)
+            .map(|y| format!("above, up to {}", number(y, top))),
+        ys().reduce(f64::min)
+            .filter(|y| *y < bottom)
+            .map(|y| format!("below, down to {}", number(y, bottom))),
+        points().any(|point| point.x < left).then(|| "to the left".to_owned()),
+        points().any(|point| point.x > right).then(|| "to the right".to_owned()),
+    ];
+    let sides: Vec<String> = sides.into_iter().flatten().collect();
+    let amount = if ys().any(|y| (bottom..=top).contains(&y)) { "part" } else { "all" };
+    (!sides.is_empty())
+        .then(|| format!("{amount} of “{}” lies {}", series.name, sides.join(", and ")))
+}
