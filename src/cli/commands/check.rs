@@ -18,7 +18,7 @@ use crate::notebook::compare::{Difference, differences, environments};
 use crate::notebook::document::{Document, cell_name};
 use crate::notebook::execution::{Finish, Manner, Outcome, execute, notebooks};
 use crate::notebook::share::Share;
-use crate::notebook::{executed, jupytext};
+use crate::notebook::{executed, jupytext, seeds};
 use crate::setup::progress::seconds;
 
 /// Run notebooks and compare the outputs with the saved ones
@@ -41,6 +41,9 @@ pub struct Check {
     /// Make the edits that the notebooks propose, as in "Break it", and compare their outputs instead
     #[arg(long, conflicts_with_all = ["junit", "executed"])]
     edits: bool,
+    /// Run each notebook with the next N values of its `SEED`, compare no outputs, and name the claims that fail
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=1000), conflicts_with_all = ["junit", "executed", "edits"])]
+    seeds: Option<u64>,
     #[command(flatten)]
     manner: Manner,
 }
@@ -49,6 +52,9 @@ impl Check {
     pub fn run(self) -> Result<ExitCode> {
         let kept = documents(&self.paths)?;
         let again: Vec<_> = kept.values().map(Document::again).collect();
+        if let Some(count) = self.seeds {
+            return seeds::check(&again, count, self.manner);
+        }
         if self.edits {
             return broken::follow(&again, self.manner, Purpose::Compare);
         }

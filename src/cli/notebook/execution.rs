@@ -41,9 +41,16 @@ pub struct Manner {
     jobs: Option<NonZeroUsize>,
     #[arg(skip)]
     allows_errors: bool,
+    #[arg(skip)]
+    is_quiet: bool,
 }
 
 impl Manner {
+    /// The same options, with which the caller reports on the cells.
+    pub fn quiet(self) -> Self {
+        Self { is_quiet: true, ..self }
+    }
+
     /// The same options, with which a notebook may go on after a cell has failed.
     pub fn allowing_errors(self, allows_errors: bool) -> Self {
         Self { allows_errors, ..self }
@@ -53,6 +60,7 @@ impl Manner {
 /// Settings that are the same for all notebooks of a run.
 struct How {
     limit: Option<Duration>,
+    is_quiet: bool,
     allows_errors: bool,
     /// Whether this run measures only a part of each sweep.
     is_part: bool,
@@ -81,6 +89,7 @@ pub fn execute(
 ) -> Result<ExitCode> {
     let how = How {
         limit: manner.timeout,
+        is_quiet: manner.is_quiet,
         allows_errors: manner.allows_errors,
         is_part: share.is_part(),
         variables: share.variables()?,
@@ -188,9 +197,14 @@ async fn cells(document: &mut Document, session: &mut Session, how: &How) -> Res
         tell(&format!("{path}: {name} of {total} …"), false);
         let cells = document.cells_mut();
         outputs.begin(cells, index);
-        let mut publish = |kind: &str, content: &Value| outputs.take(cells, index, kind, content);
+        let mut publish = |kind: &str, content: &Value| {
+            // A caller who reports on the cells needs all that they have shown.
+            if !(how.is_quiet && kind == "clear_output") {
+                outputs.take(cells, index, kind, content);
+            }
+        };
         let ending = session.execute(&code, how.limit, &mut publish).await?;
-        tell(&format!("{path}: {name} of {total}, {}", seconds(begun.elapsed())), true);
+        tell(&format!("{path}: {name} of {total}, {}", seconds(begun.elapsed())), !how.is_quiet);
         let error = match ending {
             Ending::Fine => continue,
             Ending::Failed(_) if may_fail => continue,
@@ -214,7 +228,9 @@ async fn cells(document: &mut Document, session: &mut Session, how: &How) -> Res
             }
             Ending::Died(how) => ours(document.cells_mut(), index, session::died(&how)),
         };
-        report(&path, &name, &error);
+        if !how.is_quiet {
+            report(&path, &name, &error);
+        }
         return Ok(Outcome::Failed(Some(index)));
     }
     if !left_out.is_empty() {
@@ -254,7 +270,7 @@ pub fn show_traceback(error: &Value) {
 }
 
 /// A line of progress: on a terminal the next one replaces it, elsewhere only the final one is printed.
-fn tell(line: &str, done: bool) {
+pub fn tell(line: &str, done: bool) {
     match (can_rewrite(), done) {
         (true, true) => told!("\r\x1b[K{line}"),
         (true, false) => _ = write!(stderr(), "\r\x1b[K{line}"),

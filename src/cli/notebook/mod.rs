@@ -10,6 +10,7 @@ pub mod hiding;
 pub mod jupytext;
 pub mod outputs;
 pub mod rustfmt;
+pub mod seeds;
 pub mod session;
 pub mod share;
 pub mod spoilers;

@@ -30,6 +30,7 @@ pub mod outline;
 pub mod places;
 pub mod protocol;
 pub mod returns;
+pub mod seed;
 mod settings;
 mod source;
 mod statement;
