@@ -83,17 +83,13 @@ fn with_current_versions(path: &Path) -> Value {
 }
 
 /// Exempts the corrected results and the pictures that have been redrawn. Their claims must still hold.
-fn prepare_for_check(path: &Path) {
+fn prepare_for_check(commit: &str, path: &Path) {
     let mut notebook = with_current_versions(path);
     let cells = notebook["cells"].as_array_mut().unwrap().iter_mut();
-    let corrected = [
-        // This fit pooled two backends of an idle system, and blamed a shared resource.
-        ("12-your-own-system.ipynb", "haproxy"),
-        // This chart drew a bar for 0.
-        ("09-control.ipynb", "chart-chains"),
-    ];
-    let is_corrected =
-        |cell: &Value| corrected.iter().any(|(file, id)| path.ends_with(file) && cell["id"] == *id);
+    let start = format!("{commit} {} ", path.file_stem().unwrap().display());
+    let lines = include_str!("corrected.txt").lines().filter_map(|line| line.strip_prefix(&start));
+    let corrected: Vec<&str> = lines.flat_map(str::split_whitespace).collect();
+    let is_corrected = |cell: &Value| corrected.iter().any(|id| cell["id"] == *id);
     // Sliders and steppers carry their script, and timelines and histograms have truer descriptions.
     let is_redrawn = |cell: &Value| {
         let outputs = cell["outputs"].to_string();
@@ -101,7 +97,7 @@ fn prepare_for_check(path: &Path) {
             .iter()
             .any(|it| outputs.contains(it))
     };
-    for cell in cells.filter(|cell| is_corrected(cell) || is_redrawn(cell)) {
+    for cell in cells.filter(|cell| is_corrected(cell) || commit == THIRD && is_redrawn(cell)) {
         let tags = cell["metadata"]["tags"].as_array().into_iter().flatten().cloned();
         cell["metadata"]["tags"] = tags.chain([json!("nbval-ignore-output")]).collect();
     }
@@ -123,7 +119,7 @@ fn the_notebooks_of_the_third_version_pass_their_claims_and_give_their_saved_out
     });
     assert!(reporting.len() > 15 && others.len() > 25, "{reporting:?} {others:?}");
     passes(pillars().arg("run").args(reporting));
-    others.iter().for_each(|path| prepare_for_check(path));
+    others.iter().for_each(|path| prepare_for_check(THIRD, path));
     passes(pillars().arg("check").args(others));
 }
 
@@ -137,7 +133,7 @@ fn the_notebooks_of_the_fifth_version_give_their_saved_outputs() {
         all.into_iter().partition(|path| path.parent() == Some(&notebooks));
     assert!(chapters.len() > 40 && others.len() > 10, "{chapters:?} {others:?}");
     for chapter in &chapters {
-        std::fs::write(chapter, with_current_versions(chapter).to_string()).unwrap();
+        prepare_for_check(FIFTH, chapter);
     }
     passes(pillars().arg("check").args(chapters));
     passes(pillars().arg("run").args(others));
