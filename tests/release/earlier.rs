@@ -12,7 +12,7 @@ const THIRD: &str = "963ef7fb";
 const FOURTH: &str = "b2494e70";
 const FIFTH: &str = "c259563b";
 
-/// Unpacks a commit into a folder of this name.
+/// Unpacks a commit into a folder of this name, and corrects its wrong claims.
 fn files_of(commit: &str, name: &str) -> PathBuf {
     let folder = scratch(name);
     let archive = folder.join("all.tar");
@@ -20,6 +20,12 @@ fn files_of(commit: &str, name: &str) -> PathBuf {
     git.args(["archive", commit, "--output"]).arg(&archive).current_dir(env!("CARGO_MANIFEST_DIR"));
     passes(&mut git);
     passes(Command::new("tar").arg("-xf").arg(&archive).current_dir(&folder));
+    for [_, name, wrong, right] in CORRECTED.iter().filter(|it| it[0] == commit) {
+        let path = folder.join(format!("notebooks/{name}.ipynb"));
+        let text = std::fs::read_to_string(&path).unwrap();
+        assert_eq!(text.matches(wrong).count(), 1, "{name}");
+        std::fs::write(path, text.replace(wrong, right)).unwrap();
+    }
     folder
 }
 
@@ -40,6 +46,12 @@ fn files_in(folder: &Path, ending: &str) -> Vec<PathBuf> {
     files.sort();
     files
 }
+
+/// The claims that rested on averaged percentiles: the commit, the notebook, the check, and its right value.
+const CORRECTED: &[[&str; 4]] = &[
+    [SECOND, "06-cap", "about(times[3], 18.0, 0.5)", "about(times[3], 20.2, 0.5)"],
+    [SECOND, "07c-leaders-in-charge", "slowest[1], 4.0, 0.5)", "slowest[1], 1.3, 0.1)"],
+];
 
 /// A notebook fails if a cell does not compile, or if one of its claims no longer holds.
 fn notebooks_run(commit: &str) {

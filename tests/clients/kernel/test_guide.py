@@ -65,7 +65,7 @@ class Guide(OneKernel):
 
     def test_the_guide_to_protocols_shows_what_it_says(self):
         found = steps(re.sub(r"(?m)^\|.*$", "", PROTOCOLS.read_text()))
-        self.assertEqual(len(found), 13)
+        self.assertEqual(len(found), 14)
         self.follow(found)
 
     def test_a_handler_that_fails_is_reported_and_costs_no_variable(self):

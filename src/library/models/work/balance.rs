@@ -1,6 +1,7 @@
 //! Load balancing: each customer is sent to one of many servers on arrival, and stays there.
 
 use super::arrivals::Arrivals;
+use super::doubts::Known;
 use super::estimates::{Estimates, settled};
 use super::hedge::{self, Hedge};
 use super::policy::{Chooser, LoadBalancingPolicy, Servers};
@@ -209,6 +210,22 @@ impl Balancer {
             self.run(order, |visit, _| waits.push(visit.wait));
             waits
         })
+    }
+
+    fn known(&self, trials: Trials) -> Known<'_> {
+        let load = self.arrivals.rate() * self.service.mean() / self.speeds.iter().sum::<f64>();
+        // A copy cuts a long service short.
+        let is_plain = self.hedge.is_none();
+        Known {
+            arrivals: &self.arrivals,
+            trials,
+            load: is_plain.then_some(load),
+            times: vec![&self.service],
+            moment: if is_plain { 2 } else { 1 },
+            may_lose: false,
+            may_abandon: false,
+            may_wait: true,
+        }
     }
 
     /// The first customers of one run, with one row for each in the order in which they left. The

@@ -1,7 +1,6 @@
 //! Why the runs of a queue or of a load balancer may not stand for its steady state.
 
 use super::arrivals::Arrivals;
-use super::balance::Balancer;
 use super::discipline::Discipline;
 use super::queue::Queue;
 use super::run::Run;
@@ -12,13 +11,13 @@ use pillars_core::sim::{Distribution, Estimate, Trials};
 
 /// What is known of a system before it runs.
 pub(super) struct Known<'a> {
-    arrivals: &'a Arrivals,
-    trials: Trials,
+    pub arrivals: &'a Arrivals,
+    pub trials: Trials,
     /// The work that arrives, relative to what the servers can do, if all of it must be done.
-    load: Option<f64>,
+    pub load: Option<f64>,
     /// The times for which servers are held, and the moment of them on which the means rest.
-    times: Vec<&'a Distribution>,
-    moment: u32,
+    pub times: Vec<&'a Distribution>,
+    pub moment: u32,
     pub may_lose: bool,
     pub may_abandon: bool,
     pub may_wait: bool,
@@ -62,24 +61,6 @@ impl Queue {
             may_lose: self.capacity.is_some() || self.balking.is_some(),
             may_abandon: self.patience.is_some(),
             may_wait,
-        }
-    }
-}
-
-impl Balancer {
-    pub(super) fn known(&self, trials: Trials) -> Known<'_> {
-        let load = self.arrivals.rate() * self.service.mean() / self.speeds.iter().sum::<f64>();
-        // A copy cuts a long service short.
-        let is_plain = self.hedge.is_none();
-        Known {
-            arrivals: &self.arrivals,
-            trials,
-            load: is_plain.then_some(load),
-            times: vec![&self.service],
-            moment: if is_plain { 2 } else { 1 },
-            may_lose: false,
-            may_abandon: false,
-            may_wait: true,
         }
     }
 }

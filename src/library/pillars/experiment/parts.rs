@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::parquet::{self, Numbers};
-use super::sweep::Point;
+use super::values::Point;
 use crate::tools::doubt::{Cause, Doubt};
 use crate::tools::sim::Estimate;
 

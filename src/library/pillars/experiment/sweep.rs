@@ -3,6 +3,7 @@
 
 use super::SweepValues;
 use super::formula::{refined, values_of};
+use super::values::Point;
 use crate::chart::Chart;
 use crate::display::{Bundle, Rich};
 use crate::table::Table;
@@ -31,9 +32,6 @@ pub struct Sweep {
     /// The first doubt of each cause, with the values of the parameter that have a doubt of this cause.
     doubts: Vec<(Doubt, Vec<f64>)>,
 }
-
-/// What was measured at one value of the parameter.
-pub(super) type Point = (Estimate, Vec<Doubt>);
 
 #[derive(Clone, Debug)]
 enum Values {
@@ -119,7 +117,7 @@ impl Sweep {
             (estimate, doubts)
         };
         #[cfg(unix)]
-        let points = super::parts::measured(label, name, &self.xs, &mut &point);
+        let points: Option<Vec<Point>> = super::parts::measured(label, name, &self.xs, &mut &point);
         #[cfg(not(unix))]
         let points: Option<Vec<Point>> = Some(self.xs.iter().copied().map(point).collect());
         let Some(points) = points else { return Self { is_part: true, ..self } };

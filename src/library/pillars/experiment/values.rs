@@ -1,5 +1,7 @@
-//! What a sweep takes as the values of its parameter.
+//! What a sweep takes as the values of its parameter, and what it measures at each.
 
+use crate::tools::doubt::Doubt;
+use crate::tools::sim::Estimate;
 use std::ops::{Deref, Range, RangeInclusive};
 
 /// The largest number of values in a range.
@@ -60,3 +62,6 @@ macro_rules! ranges {
 ranges!(Range<i32>, Range<i64>, Range<u32>, Range<u64>, Range<usize>);
 ranges!(RangeInclusive<i32>, RangeInclusive<i64>, RangeInclusive<u32>);
 ranges!(RangeInclusive<u64>, RangeInclusive<usize>);
+
+/// What was measured at one value of the parameter.
+pub(super) type Point = (Estimate, Vec<Doubt>);

@@ -1,7 +1,7 @@
 //! The contents of the clients' requests and replies, and their history. The simulator knows a request only by its
 //! number.
 
-use super::kinds::{Menu, is_read, varied};
+use super::kinds::{Menu, is_read, kind_of, varied};
 use super::scenario::Scenario;
 use super::workload::Workload;
 use crate::consistency::History;
@@ -15,15 +15,6 @@ const DRAWS: usize = 6;
 
 /// The number of requests in whose menus the final reads are looked for.
 const LISTED: usize = 16;
-
-/// The kind of a call, which is the first word of its text: "write" for "write k0 7". A transaction has several.
-pub(crate) fn kind_of(call: &str) -> String {
-    let parts = call.split(['(', '{', '[']).next().unwrap_or_default().split(", ");
-    let words = parts.filter_map(|part| part.split(|it: char| !it.is_alphabetic()).next());
-    let mut words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-    words.dedup();
-    words.join(", ")
-}
 
 /// The shares of reads and of conditional requests, and the number of keys.
 #[derive(Clone, Copy)]

@@ -3,7 +3,6 @@
 //! The *usual* calls are those of a simulation. If they break no promise, *varied* calls follow: calls
 //! of every kind, with values in no order. A *further* kind is one that only the varied calls have.
 
-use super::clients::kind_of;
 use super::workload::Workload;
 use pillars_core::sim::Rng;
 use std::collections::BTreeSet;
@@ -12,9 +11,13 @@ use std::sync::Arc;
 /// The calls among which a client chooses in the request with a number.
 pub(crate) type Menu<Call> = Arc<dyn Fn(usize) -> Vec<Call> + Send + Sync>;
 
-/// A different positive value for each number: 90, 67, 44, 21, 98, 75 and so on.
-pub fn unordered(number: usize) -> i64 {
-    (number / 100 * 100 + (89 + 77 * number) % 100 + 1) as i64
+/// The kind of a call, which is the first word of its text: "write" for "write k0 7". A transaction has several.
+pub(crate) fn kind_of(call: &str) -> String {
+    let parts = call.split(['(', '{', '[']).next().unwrap_or_default().split(", ");
+    let words = parts.filter_map(|part| part.split(|it: char| !it.is_alphabetic()).next());
+    let mut words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    words.dedup();
+    words.join(", ")
 }
 
 /// Whether a call is one of those by which the final state of the nodes is read.

@@ -14,6 +14,7 @@ mod brief;
 mod clients;
 mod facts;
 mod faults;
+mod kept;
 mod kinds;
 mod logs;
 mod losses;
@@ -71,13 +72,11 @@ pub use adapter::{follow, run, several, trace};
 pub(crate) use audit::{Indexes, REPLACED};
 pub(crate) use auditor::Auditor;
 pub(crate) use brief::{arrow_label, brief};
-pub(crate) use clients::{Asking, Calls, Clients, Load, kind_of};
+pub(crate) use clients::{Asking, Calls, Clients, Load};
 pub(crate) use faults::Attack;
-#[doc(hidden)]
-pub use kinds::unordered;
-pub(crate) use kinds::{Kinds, Menu, is_read, varied};
+pub(crate) use kept::{KEPT, lost_update};
+pub(crate) use kinds::{Kinds, Menu, is_read, kind_of, varied};
 pub(crate) use logs::Logs;
-pub(crate) use losses::{KEPT, lost_update};
 pub(crate) use messages::{Messages, variant_of};
 pub(crate) use nodes::{Input, Nodes, SYNC, Turn};
 pub(crate) use pace::{Pace, Timers};
@@ -85,6 +84,8 @@ pub(crate) use pace::{Pace, Timers};
 pub use property::note_place_of_panic;
 pub(crate) use property::{FLOODS, PANICS, RETURNS, caught};
 pub(crate) use protocol::Protocol;
+#[doc(hidden)]
+pub use registers::unordered;
 #[doc(hidden)]
 pub use replica::compiled_here;
 pub(crate) use run::{Ended, Plan, carry_out};

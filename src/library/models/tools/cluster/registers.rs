@@ -1,6 +1,5 @@
 //! The calls on registers that a workload makes, and the stale reads and lost writes in their history.
 
-use super::kinds::unordered;
 use crate::consistency::{History, MultiValueReply, RegisterAccess, RegisterCall, RegisterReply};
 use pillars_core::sim::Rng;
 use std::collections::BTreeMap;
@@ -150,4 +149,9 @@ pub(super) fn lost_writes(keys: &BTreeMap<u64, Key>, settled: f64) -> (usize, us
         }
     }
     (lost, all)
+}
+
+/// A different positive value for each number: 90, 67, 44, 21, 98, 75 and so on.
+pub fn unordered(number: usize) -> i64 {
+    (number / 100 * 100 + (89 + 77 * number) % 100 + 1) as i64
 }

@@ -3,9 +3,8 @@
 use super::audit::Indexes;
 use super::faults::{Attack, Fault, Jump, between};
 use super::pace::Pace;
-use super::setting::Setting;
+use super::setting::{Origin, Setting};
 use super::swarm::Swarm;
-use super::unused::Origin;
 use pillars_core::checks::{positive, probability};
 use pillars_core::sim::Distribution;
 use std::ops::Range;

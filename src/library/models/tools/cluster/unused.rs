@@ -81,12 +81,3 @@ impl Scenario {
         self
     }
 }
-
-/// How the settings of a scenario were made.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Origin {
-    pub has_seed: bool,
-    pub has_disk: bool,
-    pub replaces_regions: bool,
-    pub is_generated: bool,
-}

@@ -2,12 +2,11 @@
 //! end.
 
 use super::facts::Facts;
-use super::kinds::unordered;
 use super::losses::{lost_amount, lost_elements};
 use super::outcome::Outcome;
 use super::registers::{
     by_key, compare_and_set, lost_writes, newest_value, one_value, register, register_replies,
-    stale_reads, varied_changes,
+    stale_reads, unordered, varied_changes,
 };
 use crate::consistency::{
     Causal, CausalModel, CounterCall, CounterReply, CounterSpec, History, KeyValueCall,
