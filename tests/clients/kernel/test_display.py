@@ -131,7 +131,7 @@ class Display(unittest.TestCase):
         self.assertEqual(messages[-1]["content"]["data"]["text/plain"], "WouldBlock")
 
     def test_progress_of_a_sweep_and_none_of_what_is_short(self):
-        long = 'sweep("load", &[0.5, 0.6, 0.7, 0.8]).measured("s", |load| { std::thread::sleep(std::time::Duration::from_millis(500)); Queue::mm1(load, 1.0).simulate(Trials::new(4, 100)).wait });'
+        long = 'sweep("load", &[0.5, 0.6, 0.7, 0.8]).measured("s", |load| { std::thread::sleep(std::time::Duration::from_millis(500)); Queue::mm1(load, 1.0).simulate(Trials::new(4, 100_000)).wait });'
         _, messages = self.run_cell(long, allow_stdin=True)
         self.assertRegex(messages[0]["content"]["data"]["text/plain"], r"\d of 4 points of the sweep")
         self.assertEqual(messages[-1]["content"]["data"], {"text/plain": "", "text/html": ""}, "a saved notebook keeps no progress line")

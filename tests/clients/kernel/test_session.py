@@ -249,7 +249,7 @@ let n = {{
         self.run_cell("""let worker = std::thread::spawn(|| {
             std::thread::sleep(std::time::Duration::from_millis(300));
             let rule = LoadBalancingPolicy::custom(|_, _| std::process::abort());
-            Balancer::memoryless(0.5, 4).policy(rule).simulate(Trials::new(4, 100)).wait.mean
+            Balancer::memoryless(0.5, 4).policy(rule).simulate(Trials::new(4, 20_000)).wait.mean
         });""")
         time.sleep(1)
         self.assertRegex(self.run_cell("kept")[0]["evalue"], "lost: `worker`")

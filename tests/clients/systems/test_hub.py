@@ -34,7 +34,7 @@ with contextlib.ExitStack() as open_ports:
     sockets = [open_ports.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(3)]
     PORTS = dict(zip(("public", "hub", "api"), (each.getsockname()[1] for each in sockets)))
 # A cell that all run, and that root has run before.
-COMMON = "let common = Queue::mm1(0.5, 1.0).simulate(Trials::new(4, 1000).seed(7)).wait.mean > 0.0;"
+COMMON = "let common = Queue::mm1(0.5, 1.0).simulate(Trials::new(4, 9000).seed(7)).wait.mean > 0.0;"
 
 
 def run(*words):

@@ -72,7 +72,7 @@ CELLS = [
     """let points: Vec<f64> = (0..12).map(f64::from).collect();
     let wait = sweep("point", &points).measured("simulated", |point| {
         begin(point);
-        Queue::mm1(0.3 + point / 20.0, 1.0).simulate(Trials::new(4, 1000).seed(7)).wait
+        Queue::mm1(0.3 + point / 20.0, 1.0).simulate(Trials::new(4, 100_000).seed(7)).wait
     });""",
     'claim("more load, longer waits", wait.at("simulated", 11.0) > wait.at("simulated", 0.0));',
     'wait.chart("mean wait")',
