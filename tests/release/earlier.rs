@@ -47,8 +47,11 @@ fn files_in(folder: &Path, ending: &str) -> Vec<PathBuf> {
     files
 }
 
-/// The claims that rested on averaged percentiles: the commit, the notebook, the check, and its right value.
+/// The claims that rested on averaged percentiles or on "± 0": the commit, the notebook, the check, and
+/// its right value.
 const CORRECTED: &[[&str; 4]] = &[
+    [FIRST, "11-intelligence", "seasonal.found.low() > 0.99", "seasonal.found.low() > 0.98"],
+    [SECOND, "11-intelligence", "seasonal.found.low(), 0.99", "seasonal.found.low(), 0.98"],
     [SECOND, "06-cap", "about(times[3], 18.0, 0.5)", "about(times[3], 20.2, 0.5)"],
     [SECOND, "07c-leaders-in-charge", "slowest[1], 4.0, 0.5)", "slowest[1], 1.3, 0.1)"],
 ];
