@@ -51,6 +51,17 @@ def test_a_cell_shows_each_cause_once(tmp_path):
     assert determine_grade(ran[1]) == (2, 2)
 
 
+def test_a_doubt_has_a_line_of_its_own_below_a_chart(tmp_path):
+    chart = executed(written(tmp_path, WAIT, SWEEP, 'loads.chart("wait")'))[-1]
+    assert "intervals.<br><b>?</b> At load" in chart.outputs[0].data["text/html"]
+
+
+def test_a_slider_shows_a_doubt_only_where_it_applies(tmp_path):
+    cells = [f'explore(choice("load", [0.5, 1.1]).at({load}), |load| wait(load).mean);' for load in (0.5, 1.1)]
+    ran = executed(written(tmp_path, WAIT, *cells))[1:]
+    assert [text(cell).count("no steady state") for cell in ran] == [0, 1]
+
+
 def test_a_sweep_in_parts_keeps_its_doubts(tmp_path):
     path = written(tmp_path, WAIT, SWEEP, "loads")
     for index in "01":

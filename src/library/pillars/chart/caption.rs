@@ -3,7 +3,7 @@
 use super::{Chart, Kind, MEASURED, SIMULATED, Series, omitted, series};
 use pillars_models::tools::number::grouped;
 
-/// Says what dots and lines stand for, and what the charts leave out.
+/// Says what dots and lines stand for, and what the charts leave out. Each doubt has a line of its own.
 pub fn of(charts: &[Chart]) -> Option<String> {
     let all = || charts.iter().flat_map(|chart| &chart.series);
     let mut sentences: Vec<String> =
@@ -13,7 +13,10 @@ pub fn of(charts: &[Chart]) -> Option<String> {
             sentences.push(sentence);
         }
     }
-    (!sentences.is_empty()).then(|| sentences.join(" "))
+    let (doubts, others): (Vec<_>, Vec<_>) =
+        sentences.into_iter().partition(|it| it.starts_with("? "));
+    let caption = format!("{}\n{}", others.join(" "), doubts.join("\n"));
+    Some(caption.trim().to_owned()).filter(|it| !it.is_empty())
 }
 
 fn dots(charts: &[Chart]) -> Option<String> {

@@ -119,7 +119,7 @@ fn html(picture: &impl Picture, words: &str) -> String {
     let caption = picture.caption().map_or_else(String::new, |caption| {
         format!(
             "<figcaption style=\"margin-top:.3em;font-size:90%\">{}</figcaption>",
-            content(&caption)
+            content(&caption).replace("\n? ", "<br><b>?</b> ")
         )
     });
     let (svg, tips) = drawn(picture);
