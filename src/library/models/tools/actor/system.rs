@@ -17,7 +17,7 @@ use crate::encoding::Data;
 use crate::fuzz::{Consistency, Fuzzer};
 use crate::model_check::promises::Promises;
 use pillars_core::checks::within;
-use pillars_core::sim::{Trials, replicate};
+use pillars_core::sim::{Rng, Trials, replicate};
 use std::any::{TypeId, type_name};
 use std::fmt;
 use std::marker::PhantomData;
@@ -209,6 +209,15 @@ impl<O: Service> System<O> {
         let menu = move |number| calls(number).into_iter().map(Value::new).collect();
         Arc::make_mut(&mut self.design).menu = Some(Arc::new(menu));
         self
+    }
+
+    /// Restricts the [`calls`](System::calls) to those of a simulation, on one key: for a set, adding
+    /// a new element and reading all.
+    pub fn usual_calls(self) -> Self {
+        self.calls(|number| {
+            let random = &mut Rng::new(0, number as u64, "calls");
+            vec![O::next(number, 0.0, 1, random), O::next(number, 1.0, 1, random)]
+        })
     }
 
     /// Simulates a scenario `trials.replications` times, with the seed of `trials`, and measures the
