@@ -31,6 +31,8 @@ pub enum Cause {
     Imprecise,
     /// A setting has had no effect.
     UnusedSetting,
+    /// Some runs end well and others badly, so that their mean describes none.
+    RunsDisagree,
 }
 
 impl Cause {
@@ -46,6 +48,7 @@ impl Cause {
         Self::NothingAnswered,
         Self::Imprecise,
         Self::UnusedSetting,
+        Self::RunsDisagree,
     ];
 }
 

@@ -2,6 +2,8 @@
 //! Cells know a part of this crate as `pillars::tools`.
 
 mod aliases;
+pub mod arrivals;
+pub mod backoff;
 pub mod checks;
 pub mod columns;
 pub mod deadline;
@@ -17,5 +19,9 @@ pub mod recording;
 pub mod roots;
 pub mod sim;
 pub mod sorting;
+#[doc(hidden)]
+pub mod tempo;
 pub mod theory;
+#[doc(hidden)]
+pub mod traffic;
 pub mod watchdog;

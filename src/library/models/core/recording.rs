@@ -1,7 +1,7 @@
 //! The record of one run of a queueing model, from which a moving picture is drawn.
 //!
-//! An engine tells a [`Witness`] what happens. The witness draws no random numbers and changes
-//! nothing, so a recorded run is the run that the seed always gives.
+//! An engine tells a [`Witness`] what happens. The witness draws no random numbers, so a recorded run
+//! is the run that the seed always gives. Only that of a live view changes the load and the servers.
 
 use crate::checks::at_least;
 use std::ops::Range;
@@ -25,6 +25,18 @@ pub trait Witness {
     /// Something happens at a station.
     #[inline(always)]
     fn sees(&mut self, _time: f64, _site: usize, _job: Job, _change: Change) {}
+
+    /// The time from `now` to the next arrival, which would come after `gap` at the usual load.
+    #[inline(always)]
+    fn gap(&self, _now: f64, gap: f64) -> f64 {
+        gap
+    }
+
+    /// The times from which only some servers take jobs, in order, each with their number.
+    #[inline(always)]
+    fn shifts(&self) -> &[(f64, usize)] {
+        &[]
+    }
 
     /// Whether the run may stop.
     #[inline(always)]

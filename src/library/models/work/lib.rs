@@ -3,11 +3,11 @@
 
 #[doc(hidden)]
 mod aliases;
-pub mod arrivals;
-pub mod backoff;
+
 pub mod balance;
 mod closed;
 pub mod discipline;
+mod disturbed;
 mod doubts;
 mod endless;
 mod engine;
@@ -31,6 +31,8 @@ mod sharing;
 mod simulate;
 mod tally;
 pub mod theory;
+
+pub use pillars_core::{arrivals, backoff};
 
 pub use arrivals::Arrivals;
 pub use backoff::{Backoff, Jitter};

@@ -20,7 +20,7 @@ pub(super) fn run(
 ) -> Run {
     let mut coming = queue.arrivals.begin(order.stream("arrivals"));
     let mut services = Services::of(queue, order);
-    let servers = queue.servers as f64;
+    let (mut servers, mut shifts) = (queue.servers as f64, 0);
     let mut tally = Tally::of(queue.classes.len());
     if order.warmup == 0 {
         tally.open();
@@ -32,7 +32,7 @@ pub(super) fn run(
     let (mut now, mut given, mut number, mut gone, mut batch) = (0.0f64, 0.0f64, 0, 0, 0);
     // The latest time with more customers than servers.
     let (mut shared, rounding) = (0.0f64, queue.rounding());
-    let mut arrival = coming.next();
+    let mut arrival = witness.gap(0.0, coming.next());
     while gone < order.warmup + order.counted && !witness.has_enough() {
         batch += 1;
         if batch == BATCH {
@@ -43,7 +43,9 @@ pub(super) fn run(
         let rate = if count > servers { servers / count } else { 1.0 };
         let departure =
             present.peek().map_or(f64::INFINITY, |next| now + (next.key - given) / rate);
-        let to = departure.min(arrival);
+        let shift =
+            witness.shifts().get(shifts).copied().filter(|it| it.0 <= departure.min(arrival));
+        let to = shift.map_or(departure.min(arrival), |(time, _)| time);
         if to == f64::INFINITY {
             break;
         }
@@ -53,7 +55,9 @@ pub(super) fn run(
         if rate < 1.0 {
             shared = now;
         }
-        if departure <= arrival {
+        if let Some((_, count)) = shift {
+            (servers, shifts) = (count as f64, shifts + 1);
+        } else if departure <= arrival {
             let Some(Rank { key, place, .. }) = present.pop() else { break };
             given = key;
             free.push(place);
@@ -82,7 +86,7 @@ pub(super) fn run(
             let job = Job::new(number, class);
             witness.arrives(now, Some(service));
             number += 1;
-            arrival = now + coming.next();
+            arrival = now + witness.gap(now, coming.next());
             if queue.capacity.is_some_and(|capacity| present.len() >= capacity) {
                 witness.sees(now, 0, job, Change::IsRejected);
                 let visit = Visit { departure: now, outcome: Outcome::Lost, ..visit };

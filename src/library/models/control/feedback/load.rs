@@ -1,5 +1,6 @@
 //! The load on a service over time.
 
+use pillars_core::arrivals::Arrivals;
 use pillars_core::checks::{not_negative, positive};
 use std::fmt;
 use std::sync::Arc;
@@ -125,6 +126,20 @@ impl Load {
     #[doc(hidden)]
     pub fn constant_rate(&self) -> Option<f64> {
         (self.name == CONSTANT).then(|| self.at(0.0))
+    }
+
+    /// Poisson arrivals that follow the first `seconds` of this load, in 1,000 steps, and then begin again.
+    /// `unit` is the model's unit of time in seconds, which is 0.001 for a `Scenario`.
+    ///
+    /// # Panics
+    /// If an argument is not a positive number, or the load is 0 throughout.
+    #[track_caller]
+    pub fn arrivals(&self, seconds: f64, unit: f64) -> Arrivals {
+        const STEPS: u32 = 1_000;
+        let step = positive("Load::arrivals", "duration", seconds) / f64::from(STEPS);
+        positive("Load::arrivals", "unit of time", unit);
+        let period = |at| (self.at((f64::from(at) + 0.5) * step) * unit, step / unit);
+        Arrivals::schedule(&(0..STEPS).map(period).collect::<Vec<_>>())
     }
 
     fn by(name: &str, rate: impl Fn(f64) -> f64 + Send + Sync + 'static) -> Self {

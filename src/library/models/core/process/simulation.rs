@@ -9,8 +9,11 @@ use super::resource::Resource;
 use super::station::Station;
 use super::statistics::Statistics;
 use super::waits::{First, Phase, Process, TimeLimit, Wait};
+use crate::arrivals::Arrivals;
 use crate::checks::{at_least, finite, not_negative, positive, several, time_limit};
+use crate::doubt::{Cause, Doubt};
 use crate::recording::Recording;
+use crate::sim::Rng;
 use crate::sim::{Distribution, Trials, replicate};
 use crate::watchdog::Watch;
 use std::ops::Range;
@@ -134,18 +137,39 @@ impl Simulation {
     /// Lets customers arrive for ever, with independent `gaps` between them;
     /// `Distribution::with_rate(λ)` gives a Poisson process. Each customer is a process that runs
     /// `customer`, written as `async move || { … }`. `name` is the name of their statistics, and of
-    /// the random stream of the gaps.
+    /// the random stream of the gaps. For a rush hour, bursts or a trace, use [`Simulation::arrivals_by`].
     ///
     /// # Panics
     /// If the gaps are always 0.
     #[track_caller]
     pub fn arrivals(self, name: &str, gaps: Distribution, customer: impl AsyncFn() + 'static) {
-        let customer = Rc::new(customer);
-        let body = move || -> Body {
-            let customer = Rc::clone(&customer);
-            Box::pin(async move { customer().await })
+        self.source(name.to_owned(), gaps, bodies(customer));
+    }
+
+    /// Lets customers arrive as they do at a `Queue` or in a `Scenario`. The other arguments are those of
+    /// [`Simulation::arrivals`]. With a schedule or a trace, choose the period with [`Simulation::observe`].
+    #[track_caller]
+    pub fn arrivals_by(self, name: &str, arrivals: Arrivals, customer: impl AsyncFn() + 'static) {
+        self.source_of(name.to_owned(), arrivals, bodies(customer));
+    }
+
+    #[track_caller]
+    fn source_of(self, name: String, arrivals: Arrivals, body: Box<dyn Fn() -> Body>) {
+        const PLACE: &str = "Simulation::arrivals_by";
+        let source = async move {
+            if arrivals.cycle().is_some() && self.0.with(PLACE, |engine| !engine.window.is_timed) {
+                let sentence = "The runs end anywhere in the schedule, so some of its periods count more than \
+                            others; measure whole cycles with `sim.observe`.";
+                Doubt::new(Cause::PartOfCycle, sentence).raise();
+            }
+            let stream = self.0.with(PLACE, |engine| engine.stream(&name).uniform().to_bits());
+            let mut coming = arrivals.begin(Rng::new(stream, 0, &name));
+            while let Some(gap) = Some(coming.next()).filter(|gap| gap.is_finite()) {
+                self.wait(gap).await;
+                self.start(PLACE, Some(&name), body());
+            }
         };
-        self.source(name.to_owned(), gaps, Box::new(body));
+        self.start(PLACE, None, Box::pin(source));
     }
 
     #[track_caller]
@@ -312,4 +336,12 @@ impl Simulation {
         gauge.set(value);
         gauge
     }
+}
+
+fn bodies(customer: impl AsyncFn() + 'static) -> Box<dyn Fn() -> Body> {
+    let customer = Rc::new(customer);
+    Box::new(move || {
+        let customer = Rc::clone(&customer);
+        Box::pin(async move { customer().await })
+    })
 }

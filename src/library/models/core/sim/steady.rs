@@ -169,3 +169,20 @@ pub fn heavy_tail(times: &Distribution, moment: u32, draws: f64) -> Option<Doubt
     };
     Some(Doubt::new(Cause::HeavyTail, sentence))
 }
+
+/// The doubt about the latencies of one period, if they have not settled in it.
+pub fn drift(runs: &[Vec<f64>]) -> Option<Doubt> {
+    let totals: Vec<Totals> = runs.iter().map(|run| Totals::of(run)).collect();
+    let cause = Trend::of(&totals).doubt()?.cause;
+    let sentence = match cause {
+        Cause::NoSteadyState => {
+            "The latency grows throughout, so it depends on the length of the runs; look for an overloaded node \
+             with `over_time`."
+        }
+        _ => {
+            "The latency has not settled, so it describes this period and not a steady state; raise `until`, or \
+             choose a later period with `over_time` and `during`."
+        }
+    };
+    Some(Doubt::new(cause, sentence))
+}

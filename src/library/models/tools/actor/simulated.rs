@@ -37,7 +37,11 @@ impl<O: Service> Requests for Calls<O> {
 /// The rounding error of a clock, in milliseconds.
 const ROUNDING: f64 = 1e-6;
 
+/// The most timers of a node under load. Setting one takes time for each of the others.
+const TIMERS: usize = 10_000;
+
 struct Simulated<'a> {
+    is_loaded: bool,
     design: &'a Design,
     nodes: Vec<Node>,
     messages: Messages<Value>,
@@ -75,6 +79,7 @@ pub(super) fn simulate<'a>(
         account: Account::new(design, plan.scenario),
         broken_step: None,
         started: 0,
+        is_loaded: plan.scenario.can_flood(),
         answered: 0,
         steps,
         is_open: false,
@@ -197,6 +202,11 @@ impl Nodes for Simulated<'_> {
             }
         }
         turn.is_syncing = self.nodes[node].is_syncing;
+        assert!(
+            !self.is_loaded || self.nodes[node].timers.len() <= TIMERS,
+            "Scenario: under load a node may have 10,000 timers, but node {node} has more; shorten or cancel them, \
+             or bound its queue with `capacity`"
+        );
     }
 
     fn crash(&mut self, node: usize, random: &mut Rng, time: f64) {

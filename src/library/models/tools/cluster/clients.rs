@@ -61,6 +61,9 @@ pub(crate) trait Clients {
         now: f64,
     ) -> bool;
 
+    /// A client invokes the call of an earlier request again.
+    fn repeat(&mut self, client: usize, request: usize, now: f64);
+
     /// A client invokes the final request with this index.
     fn invoke_final(&mut self, client: usize, index: usize, now: f64);
 
@@ -191,6 +194,10 @@ impl<O: Workload> Clients for Calls<O> {
             Some(call.unwrap_or_else(|| O::next(number, mix.reads, mix.keys, random)))
         };
         call.map(|call| self.history.invoke(client, call, now)).is_some()
+    }
+
+    fn repeat(&mut self, client: usize, request: usize, now: f64) {
+        self.history.invoke(client, self.call(request), now);
     }
 
     fn invoke_final(&mut self, client: usize, index: usize, now: f64) {

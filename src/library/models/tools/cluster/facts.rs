@@ -16,7 +16,7 @@ pub struct Facts {
     pub(super) converged: bool,
     /// The number of the run and the safety property that it violated, if any.
     pub(super) broken: Option<(u64, Broken)>,
-    /// The number of messages sent, and the number of operations.
+    /// The number of messages sent, and the number of requests.
     pub(super) messages: (u64, usize),
 }
 
@@ -48,17 +48,36 @@ impl Facts {
             has_timed_out: matches!(it.end, Some(End::TimedOut)),
         };
         let operations = run.history.operations().iter().zip(&run.asked);
-        let verdict = ConsistencyChecker::new().check(&O::default(), &run.history);
+        let checker = if run.course.0.demand.can_flood() {
+            run.hurried_checker()
+        } else {
+            ConsistencyChecker::new()
+        };
+        let verdict = checker.check(&O::default(), &run.history);
         let facts = Self {
-            requests: operations.map(timed).collect(),
+            requests: merged(operations.map(timed).collect(), &run.course.0.repeats),
             stale,
             lost,
             converged: converged(run),
             broken: run.broken.clone().map(|broken| (run.run, broken)),
-            messages: (run.messages.0, run.history.len()),
+            messages: (run.messages.0, run.history.len() - run.course.0.repeats.len()),
         };
         (verdict, facts)
     }
+}
+
+/// Joins the attempts of each request.
+fn merged(mut attempts: Vec<Timed>, repeats: &[(usize, usize)]) -> Vec<Timed> {
+    let mut is_first = vec![true; attempts.len()];
+    for &(retry, before) in repeats.iter().rev() {
+        let (Timed { asked, sent, .. }, last) = (attempts[before], attempts[retry]);
+        let has_timed_out =
+            last.has_timed_out || attempts[before].has_timed_out && !last.is_answered;
+        attempts[before] =
+            Timed { asked, sent, has_timed_out, waited: last.sent - sent + last.waited, ..last };
+        is_first[retry] = false;
+    }
+    attempts.into_iter().zip(is_first).filter_map(|(it, is_first)| is_first.then_some(it)).collect()
 }
 
 fn converged<O: Specification>(run: &Outcome<O>) -> bool {

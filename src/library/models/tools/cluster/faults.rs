@@ -46,24 +46,55 @@ pub(super) enum Fault {
     Crash { node: usize, during: Range<f64>, loses_disk: bool },
     /// The node is paused. Its messages, timers and requests wait until it continues.
     Pause { node: usize, during: Range<f64> },
+    /// The node's services and syncs take longer.
+    Slow { node: usize, factor: f64, during: Range<f64> },
+    /// Messages on the links take longer.
+    Lag { links: Vec<(usize, usize)>, factor: f64, during: Range<f64> },
 }
 
 impl Fault {
+    /// Its label in a chart.
+    pub const fn name(&self) -> &'static str {
+        match self {
+            Self::Cut { .. } => "partition",
+            Self::Crash { .. } => "crash",
+            Self::Pause { .. } => "pause",
+            Self::Slow { .. } => "slow node",
+            Self::Lag { .. } => "slow link",
+        }
+    }
+
+    /// Whether it strikes this node, or one of its links.
+    pub fn touches(&self, other: usize) -> bool {
+        match self {
+            Self::Cut { links, .. } | Self::Lag { links, .. } => {
+                links.iter().any(|it| it.0 == other || it.1 == other)
+            }
+            Self::Crash { node, .. } | Self::Pause { node, .. } | Self::Slow { node, .. } => {
+                *node == other
+            }
+        }
+    }
+
     /// The period in which the fault is active, in milliseconds.
     pub fn during(&self) -> &Range<f64> {
         match self {
-            Self::Cut { during, .. } | Self::Crash { during, .. } | Self::Pause { during, .. } => {
-                during
-            }
+            Self::Cut { during, .. }
+            | Self::Crash { during, .. }
+            | Self::Pause { during, .. }
+            | Self::Slow { during, .. }
+            | Self::Lag { during, .. } => during,
         }
     }
 
     /// A mutable reference to the period in which the fault is active.
     pub fn during_mut(&mut self) -> &mut Range<f64> {
         match self {
-            Self::Cut { during, .. } | Self::Crash { during, .. } | Self::Pause { during, .. } => {
-                during
-            }
+            Self::Cut { during, .. }
+            | Self::Crash { during, .. }
+            | Self::Pause { during, .. }
+            | Self::Slow { during, .. }
+            | Self::Lag { during, .. } => during,
         }
     }
 }

@@ -1,11 +1,11 @@
 //! The part of the simulation that is independent of the protocol: time, the network and faults. A message is only a
 //! number here; the code that runs the replicas stores its content.
 
-use super::adversary::{Adversary, Wish};
+use super::adversary::Adversary;
 use super::faults::Fault;
+use super::inbox::{Inbox, Job};
 use super::nodes::SYNC;
 use super::recorder::Recorder;
-use super::recording::Cause;
 use super::saboteur::Saboteur;
 use super::scenario::Scenario;
 use super::script::{Draws, Happens, Script};
@@ -14,25 +14,48 @@ use pillars_core::sim::{Calendar, Rng};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Event {
-    Message { from: u16, to: u16, message: u32 },
-    Timer { node: u16, life: u32, name: u64 },
+    Message {
+        from: u16,
+        to: u16,
+        message: u32,
+    },
+    Timer {
+        node: u16,
+        life: u32,
+        name: u64,
+    },
     Begins(u16),
     Ends(u16),
     Client(u32, Option<bool>),
     Deadline(u32),
-    Call { node: u16, request: u32 },
+    Call {
+        node: u16,
+        request: u32,
+    },
     Looks,
-    Crash { node: u16, lasts: f64 },
+    Crash {
+        node: u16,
+        lasts: f64,
+    },
     Restart(u16),
     Wakes,
     Settles,
+    /// A node has served the first job in its queue.
+    Served {
+        node: u16,
+        life: u32,
+    },
+    /// The next request of the `Arrivals` comes.
+    Visits,
+    /// This client repeats its request.
+    Retries(u32),
 }
 
 pub(super) struct Node {
     /// The number of crash faults that are active for this node. The node is up if the number is 0.
     pub down: u32,
     /// Whether one of these crashes destroys the node's disk.
-    lost_disk: bool,
+    pub lost_disk: bool,
     /// The time until which the node is paused.
     pub paused: f64,
     /// The node's incarnation, which grows with each crash. Timers of earlier incarnations do not fire.
@@ -50,17 +73,21 @@ pub(super) struct Machine<'a> {
     pub calendar: Calendar<Event>,
     pub nodes: Vec<Node>,
     /// For each link, the number of active faults that cut it, indexed by `from * nodes + to`.
-    cut: Vec<u32>,
+    pub cut: Vec<u32>,
+    /// The numbers of the active faults that slow a node or a link.
+    pub slowing: Vec<usize>,
+    /// The queue of each node, if the scenario has service times.
+    pub inboxes: Vec<Inbox>,
     /// For each link, the time at which its latest message arrives, if links are FIFO.
     arrivals: Vec<f64>,
     pub latency: Drawn<'a>,
     far: Option<(&'a [u16], Drawn<'a>)>,
     luck: Rng,
     disk: Drawn<'a>,
-    adversary: Option<Box<Adversary>>,
+    pub adversary: Option<Box<Adversary>>,
     pub saboteur: Option<Box<Saboteur<'a>>>,
     /// The faults that the adversary has injected, each with whether it is still active.
-    made: Vec<(Fault, bool)>,
+    pub made: Vec<(Fault, bool)>,
     pub delivered: u64,
     pub sent: u64,
     /// The script that records this run, or that this run replays.
@@ -86,6 +113,7 @@ impl<'a> Machine<'a> {
             let (offset, drift) = scenario.clocks[number];
             Node { down: 0, lost_disk: false, paused: 0.0, life: 0, offset, drift }
         };
+        let queues = if scenario.supply.takes_time() { scenario.nodes } else { 0 };
         Self {
             scenario,
             calendar,
@@ -96,6 +124,12 @@ impl<'a> Machine<'a> {
             far: scenario.regions.as_ref().map(|(regions, far)| {
                 (regions.as_slice(), Drawn::new(far, Rng::new(seed, run, "far")))
             }),
+            slowing: vec![],
+            inboxes: (0..queues)
+                .map(|node| {
+                    Inbox::new(scenario.until, Rng::new(seed, run, &format!("service {node}")))
+                })
+                .collect(),
             luck: Rng::new(seed, run, "network"),
             disk: Drawn::new(&scenario.disk, Rng::new(seed, run, "disk")),
             adversary,
@@ -134,7 +168,8 @@ impl<'a> Machine<'a> {
     pub fn sync(&mut self, node: usize) {
         if self.holds(Happens::Rings { node, name: SYNC }, node).is_none() {
             let slowness = self.saboteur.as_ref().map_or(1.0, |saboteur| saboteur.disk());
-            let delay = slowness * self.scenario.pace.network * self.disk.next();
+            let delay =
+                slowness * self.scenario.pace.network * self.disk.next() * self.slowness(node);
             let life = self.nodes[node].life;
             self.schedules(delay, Event::Timer { node: node as u16, life, name: SYNC });
         }
@@ -174,16 +209,25 @@ impl<'a> Machine<'a> {
             return 0;
         }
         for _ in 0..copies {
-            let delay = match &mut self.far {
-                Some((regions, far)) if regions[from] != regions[to] => far.next(),
-                _ => self.scenario.pace.network * self.latency.next(),
-            };
+            let delay = self.latency(from, to) * self.lag((from, to));
             self.transmits(from, to, message, delay);
             if let Some(script) = &mut self.script {
                 script.scheduled(self.calendar.scheduled());
             }
         }
         copies
+    }
+
+    /// Draws the time that a message takes on a healthy link.
+    fn latency(&mut self, from: usize, to: usize) -> f64 {
+        if let Some(own) = self.scenario.links.get(&(from, to)) {
+            return own.sample(&mut self.luck);
+        }
+        let drawn = match &mut self.far {
+            Some((regions, far)) if regions[from] != regions[to] => far.next(),
+            _ => self.scenario.pace.network * self.latency.next(),
+        };
+        drawn + self.scenario.delays.get(from * self.nodes.len() + to).unwrap_or(&0.0)
     }
 
     /// Lets a message arrive after a delay, or on a FIFO link after the one before it.
@@ -213,6 +257,18 @@ impl<'a> Machine<'a> {
     pub fn ask_after(&mut self, delay: f64, client: usize) {
         if self.holds(Happens::Asks { client, reads: None }, 0).is_none() {
             self.schedules(delay, Event::Client(client as u32, None));
+        }
+    }
+
+    pub fn visit_after(&mut self, delay: f64) {
+        if self.holds(Happens::Visits, 0).is_none() {
+            self.schedules(delay, Event::Visits);
+        }
+    }
+
+    pub fn retry_after(&mut self, delay: f64, client: usize) {
+        if self.holds(Happens::Retries { client }, 0).is_none() {
+            self.schedules(delay, Event::Retries(client as u32));
         }
     }
 
@@ -304,6 +360,12 @@ impl<'a> Machine<'a> {
                     if is_cut || self.nodes[to].down > 0 {
                         return Some(Happens::Lost { message });
                     }
+                    if from != to && self.takes_time(to, false) {
+                        if self.admits(to, Job::Message { from, message }) {
+                            continue;
+                        }
+                        return Some(Happens::Lost { message });
+                    }
                     if self.nodes[to].paused > self.now() {
                         let (from, at) = (from as u16, to as u16);
                         self.waits(to, Event::Message { from, to: at, message });
@@ -326,6 +388,7 @@ impl<'a> Machine<'a> {
                 Event::Begins(number) => {
                     self.begins(number as usize);
                     if let Fault::Crash { node, .. } = *self.fault(number as usize) {
+                        self.empties(node);
                         return Some(Happens::Crashes { node });
                     }
                 }
@@ -345,11 +408,32 @@ impl<'a> Machine<'a> {
                     if state.down > 0 {
                         continue;
                     }
+                    if self.takes_time(node.into(), true) {
+                        if self.admits(node.into(), Job::Request(request as usize)) {
+                            continue;
+                        }
+                        return Some(Happens::Rejects { request: request as usize });
+                    }
                     if state.paused > self.now() {
                         self.waits(node as usize, Event::Call { node, request });
                         continue;
                     }
                     return Some(Happens::Calls { request: request as usize });
+                }
+                Event::Served { node, life } => {
+                    let state = &self.nodes[node as usize];
+                    if state.life != life {
+                        continue;
+                    }
+                    if state.paused > self.now() {
+                        self.waits(node as usize, Event::Served { node, life });
+                        continue;
+                    }
+                    return self.has_served(node.into());
+                }
+                Event::Visits => return Some(Happens::Visits),
+                Event::Retries(client) => {
+                    return Some(Happens::Retries { client: client as usize });
                 }
                 Event::Looks => {
                     self.reacts(None, None);
@@ -367,6 +451,7 @@ impl<'a> Machine<'a> {
                         if self.scenario.restarts {
                             self.calendar.schedule(lasts, Event::Restart(node));
                         }
+                        self.empties(node.into());
                         return Some(Happens::Crashes { node: node as usize });
                     }
                 }
@@ -378,114 +463,5 @@ impl<'a> Machine<'a> {
                 Event::Settles => return Some(Happens::Settles),
             }
         }
-    }
-
-    /// Lets the adversary react, if there is one. `asked` is the node that has just received a client's request, and
-    /// `answered` is the node that has just answered one.
-    #[inline]
-    pub fn reacts(&mut self, asked: Option<usize>, answered: Option<usize>) {
-        if self.adversary.is_some() && !matches!(self.script.as_deref(), Some(Script::Follows(_))) {
-            self.strikes(asked, answered);
-        }
-    }
-
-    fn strikes(&mut self, asked: Option<usize>, answered: Option<usize>) {
-        let (now, until) = (self.units(), self.scenario.until / self.scenario.pace.unit);
-        let Some(adversary) = &mut self.adversary else { return };
-        adversary.asked = asked.or(adversary.asked);
-        adversary.answered = answered.or(adversary.answered);
-        let Wish { faults, asks } = adversary.reacts(now, until);
-        if let Some(mut wanted) = faults {
-            let first = self.scenario.faults.len();
-            for (number, (fault, lasts)) in self.made.iter_mut().enumerate().filter(|it| it.1.1) {
-                match wanted.iter().position(|it| it == fault) {
-                    Some(place) => drop(wanted.swap_remove(place)),
-                    None => {
-                        *lasts = false;
-                        self.calendar.schedule(0.0, Event::Ends((first + number) as u16));
-                    }
-                }
-            }
-            for fault in wanted {
-                let number = first + self.made.len();
-                self.made.push((fault, true));
-                self.calendar.schedule(0.0, Event::Begins(number as u16));
-            }
-        }
-        for node in asks.into_iter().filter(|node| *node < self.scenario.clients) {
-            self.calendar.schedule(0.0, Event::Client(node as u32, None));
-        }
-    }
-
-    fn fault(&self, number: usize) -> &Fault {
-        let faults = &self.scenario.faults;
-        faults.get(number).unwrap_or_else(|| &self.made[number - faults.len()].0)
-    }
-
-    fn begins(&mut self, number: usize) {
-        let made = number.checked_sub(self.scenario.faults.len()).map(|it| self.made[it].0.clone());
-        match made.as_ref().unwrap_or_else(|| &self.scenario.faults[number]) {
-            Fault::Cut { links, .. } => {
-                for (from, to) in links {
-                    self.cut[from * self.nodes.len() + to] += 1;
-                }
-                self.records_cuts();
-            }
-            Fault::Crash { node, loses_disk, .. } => {
-                let node = &mut self.nodes[*node];
-                (node.down, node.life) = (node.down + 1, node.life + 1);
-                node.lost_disk |= *loses_disk;
-            }
-            Fault::Pause { node, during } => {
-                if let Some(recorder) = &mut self.recorder {
-                    recorder.begins(
-                        self.calendar.now(),
-                        *node,
-                        Cause::Condition("paused".to_owned()),
-                    );
-                }
-                let node = &mut self.nodes[*node];
-                node.paused = node.paused.max(during.end);
-            }
-        }
-    }
-
-    fn ends(&mut self, number: usize) -> Option<Happens> {
-        let made = number.checked_sub(self.scenario.faults.len()).map(|it| self.made[it].0.clone());
-        match made.as_ref().unwrap_or_else(|| &self.scenario.faults[number]) {
-            Fault::Cut { links, .. } => {
-                for (from, to) in links {
-                    self.cut[from * self.nodes.len() + to] -= 1;
-                }
-                self.records_cuts();
-                None
-            }
-            Fault::Crash { .. } if !self.scenario.restarts => None,
-            Fault::Crash { node, .. } => {
-                let state = &mut self.nodes[*node];
-                state.down -= 1;
-                if state.down > 0 {
-                    return None;
-                }
-                let lost_disk = std::mem::take(&mut state.lost_disk);
-                Some(Happens::Restarts { node: *node, lost_disk })
-            }
-            Fault::Pause { node, .. } => {
-                let now = self.calendar.now();
-                if let Some(recorder) =
-                    self.recorder.as_mut().filter(|_| self.nodes[*node].paused <= now)
-                {
-                    recorder.begins(now, *node, Cause::Condition(String::new()));
-                }
-                None
-            }
-        }
-    }
-
-    fn records_cuts(&mut self) {
-        let Some(recorder) = &mut self.recorder else { return };
-        let (nodes, cut) = (self.nodes.len(), (0..self.cut.len()).filter(|it| self.cut[*it] > 0));
-        let links = cut.map(|link| (link / nodes, link % nodes)).collect();
-        recorder.begins(self.calendar.now(), 0, Cause::Cut(links));
     }
 }

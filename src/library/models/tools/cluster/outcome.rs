@@ -1,10 +1,13 @@
 //! The result of one run.
 
+use super::demand::{Demand, Supply};
+use super::faults::Fault;
 use super::logs::{LogChange, LogEntry, logs_at};
 use super::property::Broken;
 use super::recording::Recording;
 use super::watched::Watched;
-use crate::consistency::{History, Specification};
+use crate::consistency::{ConsistencyChecker, History, Specification};
+use pillars_core::traffic::{Frame, Occupancy};
 use std::fmt;
 use std::sync::Arc;
 
@@ -39,13 +42,27 @@ pub struct Outcome<O: Specification> {
     /// The replicas' logs at each change, if the run was traced (`Scenario::trace`).
     pub logs: Vec<LogChange>,
     pub(crate) watched: Watched,
-    pub(crate) recording: Option<Unprinted>,
+    pub(crate) recording: Option<Unprinted<Arc<Recording>>>,
+    pub(super) course: Unprinted<Course>,
+}
+
+/// What the results over time need besides the history.
+pub(super) struct Course {
+    pub nodes: usize,
+    pub until: f64,
+    pub faults: Vec<Fault>,
+    pub demand: Demand,
+    /// The index of each operation that is a retry, in order, with that of the attempt before it.
+    pub repeats: Vec<(usize, usize)>,
+    pub occupancy: Vec<Occupancy>,
+    pub supply: Supply,
+    pub frames: Vec<Frame>,
 }
 
 /// A record, which is too long to be printed with its outcome.
-pub(crate) struct Unprinted(pub Arc<Recording>);
+pub(crate) struct Unprinted<T>(pub T);
 
-impl fmt::Debug for Unprinted {
+impl<T> fmt::Debug for Unprinted<T> {
     fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
         f.write_str("..")
     }
@@ -56,6 +73,15 @@ impl<O: Specification> Outcome<O> {
     /// (`Scenario::trace`).
     pub fn logs_at(&self, time: f64) -> Vec<Vec<LogEntry>> {
         logs_at(&self.logs, time)
+    }
+
+    /// A checker that gives up within about a second, and a few steps for each answer. An overload leaves thousands
+    /// of writes pending, and each step of the search costs time for all of them.
+    #[doc(hidden)]
+    pub fn hurried_checker(&self) -> ConsistencyChecker {
+        let pending = self.history.operations().iter().filter(|it| it.is_pending()).count();
+        let steps = 20_000 + 4 * (self.history.len() - pending);
+        ConsistencyChecker::new().limit(steps.min(200_000_000 / (pending + 1)))
     }
 
     /// The record for the moving picture of the run, if it was traced.

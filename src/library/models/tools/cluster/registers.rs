@@ -57,8 +57,8 @@ pub(super) struct Key {
     writes: Vec<(i64, f64, Option<f64>)>,
     /// For each value, the latest end of a write of it.
     ends: BTreeMap<i64, f64>,
-    /// The answered reads, each with its value, its start time and its end time.
-    reads: Vec<(Option<i64>, f64, f64)>,
+    /// The answered reads, each with its value, its start time and its index in the history.
+    reads: Vec<(Option<i64>, f64, usize)>,
 }
 
 /// The value that a read returned, or `None` if the reply does not belong to a read.
@@ -96,12 +96,12 @@ pub(super) fn by_key<C: RegisterAccess, R>(
             *latest = latest.max(end.unwrap_or(f64::INFINITY));
         }
     }
-    for operation in history.operations() {
+    for (index, operation) in history.operations().iter().enumerate() {
         if let (key, RegisterCall::Read) = operation.call.access()
             && let (Some(key), Some(reply)) = (keys.get_mut(&key), operation.reply())
             && let Some(value) = told(reply, key)
         {
-            key.reads.push((value, operation.invoked, operation.ended));
+            key.reads.push((value, operation.invoked, index));
         }
     }
     keys
@@ -115,23 +115,28 @@ impl Key {
         self.ends.get(&value).copied().unwrap_or(f64::INFINITY)
     }
 
-    /// Whether a value had been overwritten before the time `began`: another write started after the value's write had
-    /// ended, and ended before `began`.
-    fn is_stale(&self, value: Option<i64>, began: f64) -> bool {
-        let ended = self.ended(value);
-        self.writes
-            .iter()
-            .any(|(_, invoked, end)| *invoked > ended && end.is_some_and(|end| end < began))
+    /// The indexes of the stale reads: another write started after the write of their value had ended, and
+    /// ended before they began.
+    fn stale(&self) -> Vec<usize> {
+        // The writes are in the order of their starts. For each, the earliest end of it and all later ones.
+        let mut earliest = vec![f64::INFINITY; self.writes.len() + 1];
+        for (at, (.., end)) in self.writes.iter().enumerate().rev() {
+            earliest[at] = earliest[at + 1].min(end.unwrap_or(f64::INFINITY));
+        }
+        let overwritten =
+            |ended: f64| earliest[self.writes.partition_point(|(_, invoked, _)| *invoked <= ended)];
+        let stale =
+            self.reads.iter().filter(|(value, began, _)| overwritten(self.ended(*value)) < *began);
+        stale.map(|(.., index)| *index).collect()
     }
 }
 
+pub(super) fn stale_operations(keys: &BTreeMap<u64, Key>) -> Vec<usize> {
+    keys.values().flat_map(Key::stale).collect()
+}
+
 pub(super) fn stale_reads(keys: &BTreeMap<u64, Key>) -> (usize, usize) {
-    let (mut stale, mut all) = (0, 0);
-    for key in keys.values() {
-        all += key.reads.len();
-        stale += key.reads.iter().filter(|(value, began, _)| key.is_stale(*value, *began)).count();
-    }
-    (stale, all)
+    (stale_operations(keys).len(), keys.values().map(|key| key.reads.len()).sum())
 }
 
 /// Counts the lost writes and all acknowledged writes. A write is lost if every final read of its key returned a value

@@ -40,6 +40,10 @@ impl Machine<'_> {
                         None => continue,
                     }
                 }
+                What::Rejects(origin) => match followed.held(origin) {
+                    Some((Happens::Calls { request }, ..)) => Happens::Rejects { request },
+                    _ => continue,
+                },
                 What::Booked(origin) => {
                     let Some((happens, node, life)) = followed.held(origin) else { continue };
                     match (happens, self.nodes[node].down > 0) {

@@ -4,6 +4,7 @@ use super::facts::{Facts, Timed};
 use super::scenario::Scenario;
 use pillars_core::doubt::{Cause, Doubt};
 use pillars_core::number::label;
+use pillars_core::sim::steady::drift;
 use pillars_core::sim::{Estimate, pooled};
 use std::ops::Range;
 
@@ -38,8 +39,7 @@ impl<'a> Requests<'a> {
         if let Some(share) = self.at_a_fixed_rate(&|it| it.is_answered) {
             let sentence = format!(
                 "Clients send fewer requests while they wait (coordinated omission), and at a fixed rate the \
-                 availability would be about {}; measure each side and period apart, or make `think` longer than \
-                 the `timeout`.",
+                 availability would be about {}; measure each side and period apart, or use `arrivals`.",
                 label(share, 2)
             );
             Doubt::new(Cause::NeverSent, sentence).raise();
@@ -55,6 +55,9 @@ impl<'a> Requests<'a> {
         let runs: Vec<Vec<f64>> = self.runs.iter().map(answered).collect();
         runs.iter().filter(|run| !run.is_empty()).nth(1)?;
         let latency = pooled::quantile(&runs, p);
+        if self.scenario.supply.takes_time() {
+            drift(&runs).inspect(Doubt::raise);
+        }
 
         // Timeouts matter if counting them would move the quantile through half of its interval.
         let is_slow = |it: &Timed| {
@@ -76,7 +79,7 @@ impl<'a> Requests<'a> {
             Doubt::new(Cause::TimedOut, sentence).raise();
         } else if self.at_a_fixed_rate(&is_slow).is_some_and(|share| share > 1.0 - p) {
             let sentence = "The latency is too low, because clients send fewer requests while answers are slow \
-                            (coordinated omission); measure each node apart, or make `think` longer.";
+                            (coordinated omission); measure each node apart, or use `arrivals`.";
             Doubt::new(Cause::NeverSent, sentence).raise();
         }
         Some(latency)
@@ -109,6 +112,9 @@ impl<'a> Requests<'a> {
     /// The requests that a waiting client has not sent are taken to fare as requests do after one with
     /// the same outcome. So a lasting fault gains weight, and the independent loss of a message does not.
     fn at_a_fixed_rate(&self, is: &dyn Fn(&Timed) -> bool) -> Option<f64> {
+        if self.scenario.demand.arrivals.is_some() {
+            return None;
+        }
         let after = self.successors(is);
         let part = |run: &Vec<&Timed>| {
             let (mut part, mut all) = (0.0, 0.0);

@@ -134,6 +134,14 @@ impl Measured {
             self.count()
         );
         self.doubts.iter().for_each(Doubt::raise);
+        if self.scenario.can_flood() && self.undecided() > 0 {
+            let sentence = format!(
+                "The share leaves out {} runs in which too many operations overlap to be checked; lower the load, \
+                 or use more `keys`.",
+                self.undecided()
+            );
+            Doubt::new(Cause::Imprecise, sentence).raise();
+        }
         Estimate::of(&judged).with_bound(1.0)
     }
 

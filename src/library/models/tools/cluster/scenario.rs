@@ -1,12 +1,15 @@
 //! The scenario of a simulation: nodes, network, faults and clients.
 
 use super::audit::Indexes;
-use super::faults::{Attack, Fault, Jump, between};
+use super::demand::{Demand, Supply};
+use super::faults::{Attack, Fault, Jump};
 use super::pace::Pace;
 use super::setting::{Origin, Setting};
 use super::swarm::Swarm;
 use pillars_core::checks::{positive, probability};
+use pillars_core::latency::Latency;
 use pillars_core::sim::Distribution;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The default limit on the steps of a run. It is more than any protocol of the library needs, and a run reaches it
@@ -21,6 +24,8 @@ const STEPS: u64 = 1_000_000;
 /// request after 200 ms. There is one key. A message takes 2 ms on average (exponentially
 /// distributed), and none is lost. Clients stop after 1 s. Then all faults end, the nodes have 0.5
 /// s to settle, and every client reads all data.
+///
+/// For experiments with load, see [`Scenario::arrivals`], [`Scenario::service`] and [`Scenario::retries`].
 ///
 /// ```
 /// # use pillars_state::protocols::*;
@@ -37,6 +42,14 @@ pub struct Scenario {
     pub(super) latency: Distribution,
     /// The region of each node, and the latency of messages between regions.
     pub(super) regions: Option<(Vec<u16>, Distribution)>,
+    /// What the distance adds to each link's latency, indexed by `from * nodes + to`, or nothing.
+    pub(super) delays: Vec<f64>,
+    /// The links that have a latency of their own.
+    pub(super) links: BTreeMap<(usize, usize), Latency>,
+    pub(super) demand: Demand,
+    pub(super) supply: Supply,
+    /// The time between the frames of a live view.
+    pub(super) frame: Option<f64>,
     pub(super) loss: f64,
     pub(super) duplication: f64,
     pub(super) clients: usize,
@@ -107,6 +120,11 @@ impl Scenario {
             nodes,
             latency: Distribution::exponential(2.0),
             regions: None,
+            delays: vec![],
+            links: BTreeMap::new(),
+            demand: Demand::default(),
+            supply: Supply::default(),
+            frame: None,
             loss: 0.0,
             duplication: 0.0,
             clients: nodes,
@@ -143,27 +161,6 @@ impl Scenario {
             stays_cut: false,
             origin: Origin::default(),
         }
-    }
-
-    /// Sets how long a message takes from one node to another, in milliseconds (default:
-    /// exponential with mean 2 ms). A message can overtake an earlier one, unless a `System`
-    /// rules out `FaultKind::Reordering`.
-    pub fn latency(self, latency: Distribution) -> Self {
-        Self { latency, ..self }
-    }
-
-    /// Divides the nodes into regions. Messages between regions take the time `far`, in
-    /// milliseconds; within a region [`Scenario::latency`] applies.
-    ///
-    /// # Panics
-    /// If a node is named twice or left out, or if there is no such node.
-    #[track_caller]
-    pub fn regions(mut self, regions: &[&[usize]], far: Distribution) -> Self {
-        self.each_once("Scenario::regions", regions);
-        let region = |node| regions.iter().position(|region| region.contains(&node));
-        let of = (0..self.nodes).map(|node| region(node).unwrap_or_default() as u16).collect();
-        self.origin.replaces_regions = self.regions.is_some();
-        Self { regions: Some((of, far)), ..self }
     }
 
     /// Sets the probability that a message is lost, from 0 to 1 (default: 0).
@@ -205,7 +202,11 @@ impl Scenario {
     /// If it is not a positive number.
     #[track_caller]
     pub fn think(self, mean: f64) -> Self {
-        Self { think: positive("Scenario::think", "mean time between requests", mean), ..self }
+        Self {
+            origin: Origin { has_think: true, ..self.origin },
+            think: positive("Scenario::think", "mean time between requests", mean),
+            ..self
+        }
     }
 
     /// Sets how long a client waits for a reply, in milliseconds (default: 200). After the timeout
@@ -261,148 +262,6 @@ impl Scenario {
         Self { seed, origin: Origin { has_seed: true, ..self.origin }, ..self }
     }
 
-    /// Adds a network partition for a period in milliseconds: nodes in different groups cannot
-    /// exchange messages. Each node must be in exactly one group. For a node that reaches both
-    /// sides, use [`Scenario::bridge`].
-    ///
-    /// # Panics
-    /// If a node is named twice or left out, if there is no such node, or if the period is not
-    /// valid.
-    #[track_caller]
-    pub fn partition(self, groups: &[&[usize]], during: Range<f64>) -> Self {
-        const PLACE: &str = "Scenario::partition";
-        self.each_once(PLACE, groups);
-        let links = between(groups);
-        self.fault(PLACE, during, |during| Fault::Cut { links, during })
-    }
-
-    /// Adds a partial partition for a period in milliseconds: two groups can reach each other only
-    /// through the nodes that are in both.
-    ///
-    /// # Panics
-    /// If there is no such node, if no node is in both groups, or if the period is not valid.
-    #[track_caller]
-    pub fn bridge(self, groups: [&[usize]; 2], during: Range<f64>) -> Self {
-        const PLACE: &str = "Scenario::bridge";
-        for node in groups.into_iter().flatten() {
-            self.node(PLACE, *node);
-        }
-        let [a, b] = groups;
-        let only = |group: &[usize], other: &[usize]| -> Vec<usize> {
-            group.iter().copied().filter(|node| !other.contains(node)).collect()
-        };
-        let (left, right) = (only(a, b), only(b, a));
-        assert!(
-            left.len() < a.len(),
-            "{PLACE}: some node must be in both groups, but {a:?} and {b:?} have none in common"
-        );
-        let links = between(&[&left, &right]);
-        self.fault(PLACE, during, |during| Fault::Cut { links, during })
-    }
-
-    /// Adds a one-way partition for a period in milliseconds: messages from the nodes `from` do not
-    /// reach the nodes `to`, but messages in the other direction arrive.
-    ///
-    /// # Panics
-    /// If there is no such node, or if the period is not valid.
-    #[track_caller]
-    pub fn one_way(self, from: &[usize], to: &[usize], during: Range<f64>) -> Self {
-        const PLACE: &str = "Scenario::one_way";
-        let mut links = vec![];
-        for &from in from {
-            for &to in to {
-                links.push((self.node(PLACE, from), self.node(PLACE, to)));
-            }
-        }
-        links.retain(|(from, to)| from != to);
-        self.fault(PLACE, during, |during| Fault::Cut { links, during })
-    }
-
-    /// Isolates a node from all other nodes for a period in milliseconds. Its clients still reach
-    /// it.
-    ///
-    /// # Panics
-    /// If there is no such node, or if the period is not valid.
-    #[track_caller]
-    pub fn isolate(self, node: usize, during: Range<f64>) -> Self {
-        const PLACE: &str = "Scenario::isolate";
-        let node = self.node(PLACE, node);
-        let others: Vec<usize> = (0..self.nodes).filter(|other| *other != node).collect();
-        let links = between(&[&[node], &others]);
-        self.fault(PLACE, during, |during| Fault::Cut { links, during })
-    }
-
-    /// Crashes a node for a period in milliseconds. When it restarts, it has the data on its disk.
-    ///
-    /// # Panics
-    /// If there is no such node, or if the period is not valid.
-    #[track_caller]
-    pub fn crash(self, node: usize, during: Range<f64>) -> Self {
-        let node = self.node("Scenario::crash", node);
-        let loses_disk = false;
-        self.fault("Scenario::crash", during, |during| Fault::Crash { node, during, loses_disk })
-    }
-
-    /// Crashes a node for a period in milliseconds. When it restarts, its disk is empty.
-    ///
-    /// # Panics
-    /// If there is no such node, or if the period is not valid.
-    #[track_caller]
-    pub fn crash_and_lose_disk(self, node: usize, during: Range<f64>) -> Self {
-        const PLACE: &str = "Scenario::crash_and_lose_disk";
-        let node = self.node(PLACE, node);
-        let loses_disk = true;
-        self.fault(PLACE, during, |during| Fault::Crash { node, during, loses_disk })
-    }
-
-    /// Pauses a node for a period in milliseconds, as a long garbage collection does. Messages to
-    /// it wait until it continues.
-    ///
-    /// # Panics
-    /// If there is no such node, or if the period is not valid.
-    #[track_caller]
-    pub fn pause(self, node: usize, during: Range<f64>) -> Self {
-        let node = self.node("Scenario::pause", node);
-        self.fault("Scenario::pause", during, |during| Fault::Pause { node, during })
-    }
-
-    /// Makes a node's clock wrong: it starts `ahead` milliseconds ahead, and gains `drift`
-    /// milliseconds in each millisecond. A drift of 0.001 is 1 ms per second; a negative drift
-    /// makes the clock slow.
-    ///
-    /// # Panics
-    /// If there is no such node, or if the drift is not above -1.
-    #[track_caller]
-    pub fn clock(mut self, node: usize, ahead: f64, drift: f64) -> Self {
-        const PLACE: &str = "Scenario::clock";
-        let node = self.node(PLACE, node);
-        assert!(
-            ahead.is_finite() && drift > -1.0 && drift.is_finite(),
-            "{PLACE}: the clock must be ahead by a number, and its drift must be above -1, but \
-             they are {ahead} and {drift}"
-        );
-        self.clocks[node] = (ahead, drift);
-        self
-    }
-
-    /// Makes a node's wall clock jump by `by` milliseconds at the time `at`, as it does when a time
-    /// server corrects it. A negative jump goes backwards. The monotonic clock and timers are not affected.
-    ///
-    /// # Panics
-    /// If there is no such node, or if the jump or its time is not a number.
-    #[track_caller]
-    pub fn clock_jump(mut self, node: usize, by: f64, at: f64) -> Self {
-        const PLACE: &str = "Scenario::clock_jump";
-        let node = self.node(PLACE, node);
-        assert!(
-            by.is_finite() && at.is_finite() && at >= 0.0,
-            "{PLACE}: the jump must be a number and its time at least 0, in milliseconds, but they \
-             are {by} and {at}"
-        );
-        self.jumps.push(Jump { node, by, at });
-        self
-    }
-
     /// Sets how long an actor's `sync` takes, in milliseconds (default: exponential with mean 1 ms).
     pub fn disk(self, sync: Distribution) -> Self {
         Self { disk: sync, origin: Origin { has_disk: true, ..self.origin }, ..self }
@@ -424,14 +283,15 @@ impl Scenario {
     }
 
     /// Sets the maximum number of steps that all replicas together may take in a run (default:
-    /// 1,000,000). It stops protocols that send messages or set timers without end.
+    /// 1,000,000, and 40 more for each attempt if there are `arrivals` or `retries`). It stops protocols
+    /// that send messages or set timers without end.
     ///
     /// # Panics
     /// If the number is 0. A run that needs more steps panics too, and says so.
     #[track_caller]
     pub fn steps(self, steps: u64) -> Self {
         assert!(steps >= 1, "Scenario::steps: a run needs at least 1 step");
-        Self { steps, ..self }
+        Self { steps, origin: Origin { has_steps: true, ..self.origin }, ..self }
     }
 
     /// Switches off the checks of the protocol's safety properties, which take time.
@@ -443,12 +303,13 @@ impl Scenario {
     pub(crate) fn setting(&self) -> Setting {
         let far = self.regions.as_ref().map_or(f64::INFINITY, |(_, far)| far.mean());
         let mean = (self.pace.network * self.latency.mean()).min(far);
+        let mean = self.links.values().map(Latency::mean).fold(mean, f64::min);
         let one_way = if self.nodes > 1 && mean.is_finite() { mean } else { 0.0 };
         Setting { nodes: self.nodes, round_trip: 2.0 * one_way }
     }
 
     #[track_caller]
-    fn each_once(&self, place: &str, groups: &[&[usize]]) {
+    pub(super) fn each_once(&self, place: &str, groups: &[&[usize]]) {
         let mut seen = vec![0; self.nodes];
         for node in groups.iter().copied().flatten() {
             *seen.get_mut(self.node(place, *node)).unwrap_or(&mut 0) += 1;
@@ -466,28 +327,12 @@ impl Scenario {
     }
 
     #[track_caller]
-    fn node(&self, place: &str, node: usize) -> usize {
+    pub(super) fn node(&self, place: &str, node: usize) -> usize {
         assert!(
             node < self.nodes,
             "{place}: there are {} nodes, numbered from 0, but node {node} is named",
             self.nodes
         );
         node
-    }
-
-    #[track_caller]
-    fn fault(
-        mut self,
-        place: &str,
-        during: Range<f64>,
-        fault: impl FnOnce(Range<f64>) -> Fault,
-    ) -> Self {
-        assert!(
-            0.0 <= during.start && during.start < during.end && during.end.is_finite(),
-            "{place}: the while must begin at 0 or later and end after that, in milliseconds, but \
-             it is {during:?}"
-        );
-        self.faults.push(fault(during));
-        self
     }
 }

@@ -28,6 +28,8 @@ pub(crate) struct Step {
 pub(super) enum What {
     /// Any other event that an earlier step scheduled, such as the arrival of a message.
     Booked(Origin),
+    /// A request finds the queue of its node full.
+    Rejects(Origin),
     /// A timer fires. The fields are its origin, its node and its name.
     Rings(Origin, usize, u64),
     /// The client with this number is due to send a request, with the adversary's decision whether it reads.
@@ -146,6 +148,7 @@ impl Written {
                 match happens {
                     Happens::Rings { node, name } => What::Rings(origin, node, name),
                     Happens::Asks { client, reads } => What::Asks(origin, client, reads),
+                    Happens::Rejects { .. } => What::Rejects(origin),
                     _ => What::Booked(origin),
                 }
             }
@@ -299,6 +302,12 @@ pub(super) enum Happens {
     Calls { request: usize },
     /// The client's timeout for a request expires.
     GivesUp { request: usize },
+    /// A request finds the queue of its node full.
+    Rejects { request: usize },
+    /// The next request of the `Arrivals` comes.
+    Visits,
+    /// A client repeats its request.
+    Retries { client: usize },
     /// The final reads begin.
     Settles,
 }

@@ -49,6 +49,9 @@ impl Setting {
 pub(super) struct Origin {
     pub has_seed: bool,
     pub has_disk: bool,
+    pub has_steps: bool,
+    pub has_think: bool,
+    pub replaces_delays: bool,
     pub replaces_regions: bool,
     pub is_generated: bool,
 }

@@ -49,9 +49,46 @@ impl Scenario {
                 "`regions` has no effect, because all nodes are in one region; name two, or set the `latency`.",
             );
         }
+        if self.origin.replaces_delays {
+            unused(
+                "A second call of `region_delays` has replaced the first; name all regions in one call.",
+            );
+        }
+        self.check_load(has_clients);
         if !has_keys {
             unused(
                 "`keys` has no effect, because the object has no keys; leave it out, or use `KeyValueSpec`.",
+            );
+        }
+    }
+
+    fn check_load(&self, has_clients: bool) {
+        let (demand, supply) = (&self.demand, &self.supply);
+        if demand.can_flood() && !has_clients {
+            unused(
+                "`arrivals` and `retries` have no effect, because the object has no clients; leave them out.",
+            );
+        }
+        if demand.arrivals.is_some() && self.origin.has_think {
+            unused(
+                "`think` has no effect, because requests come by `arrivals`; leave one of them out.",
+            );
+        }
+        if demand.fails_over && demand.retries.is_none() {
+            unused("`failover` has no effect, because no request is repeated; add `retries`.");
+        }
+        if demand.tempo.last_change().is_some_and(|time| time >= self.until) {
+            unused("The load changes after the clients have stopped; raise `until`.");
+        }
+        if supply.capacity.is_some() && !supply.takes_time() {
+            unused(
+                "`capacity` has no effect, because nothing waits at a node; give the nodes a `service` time.",
+            );
+        }
+        let slows_nothing = |fault: &Fault| matches!(fault, Fault::Slow { node, .. } if supply.service(*node, true).is_none());
+        if !self.origin.has_disk && self.faults.iter().any(slows_nothing) {
+            unused(
+                "`slow` delays no message, because the node has no `service` time; set one, or use `slow_link`.",
             );
         }
     }

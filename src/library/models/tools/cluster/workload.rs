@@ -6,7 +6,7 @@ use super::losses::{lost_amount, lost_elements};
 use super::outcome::Outcome;
 use super::registers::{
     by_key, compare_and_set, lost_writes, newest_value, one_value, register, register_replies,
-    stale_reads, unordered, varied_changes,
+    stale_operations, stale_reads, unordered, varied_changes,
 };
 use crate::consistency::{
     Causal, CausalModel, CounterCall, CounterReply, CounterSpec, History, KeyValueCall,
@@ -50,6 +50,11 @@ pub trait Workload:
     /// the number of all reads. By default no reads are counted.
     fn stale(_history: &History<Self::Call, Self::Reply>) -> (usize, usize) {
         (0, 0)
+    }
+
+    /// The indexes of the stale reads in the history, or `None` if the object does not define them, as by default.
+    fn stale_operations(_history: &History<Self::Call, Self::Reply>) -> Option<Vec<usize>> {
+        None
     }
 
     /// The call that is written as `text`, for schedules in text form. By default it is `None`, and
@@ -179,6 +184,10 @@ impl Workload for RegisterSpec {
     fn stale(history: &History<RegisterCall, RegisterReply>) -> (usize, usize) {
         stale_reads(&by_key(history, one_value))
     }
+
+    fn stale_operations(history: &History<RegisterCall, RegisterReply>) -> Option<Vec<usize>> {
+        Some(stale_operations(&by_key(history, one_value)))
+    }
 }
 
 impl Workload for KeyValueSpec {
@@ -233,6 +242,10 @@ impl Workload for KeyValueSpec {
     fn stale(history: &History<KeyValueCall, RegisterReply>) -> (usize, usize) {
         stale_reads(&by_key(history, one_value))
     }
+
+    fn stale_operations(history: &History<KeyValueCall, RegisterReply>) -> Option<Vec<usize>> {
+        Some(stale_operations(&by_key(history, one_value)))
+    }
 }
 
 /// A read that returns several values counts as a read of the newest of them.
@@ -262,6 +275,10 @@ impl Workload for MultiValueSpec {
 
     fn stale(history: &History<KeyValueCall, MultiValueReply>) -> (usize, usize) {
         stale_reads(&by_key(history, newest_value))
+    }
+
+    fn stale_operations(history: &History<KeyValueCall, MultiValueReply>) -> Option<Vec<usize>> {
+        Some(stale_operations(&by_key(history, newest_value)))
     }
 }
 

@@ -25,7 +25,7 @@ use std::sync::Arc;
 /// By default the election timeout is 150 to 300 ms, heartbeats are sent every 50 ms, reads go
 /// through the log, all nodes are members, and the log is never compacted. A node that is not the
 /// leader forwards its clients' commands, and repeats this every 50 ms until they are answered;
-/// each command is executed once.
+/// each command is executed once. A leader that hears from no majority steps down.
 ///
 /// ```
 /// # use pillars_tools::cluster::Scenario;

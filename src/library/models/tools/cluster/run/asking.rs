@@ -8,9 +8,28 @@ use super::Run;
 /// A client: the request that it waits for, and the number of final requests that it has made.
 #[derive(Clone, Default)]
 pub(super) struct Client {
-    waits: Option<usize>,
+    pub waits: Option<usize>,
+    /// The request that it is repeating, if it is.
+    pub retry: Option<Retry>,
     finals: usize,
     pub is_done: bool,
+}
+
+impl Client {
+    /// One that makes no final reads.
+    pub fn visitor() -> Self {
+        Self { is_done: true, ..Self::default() }
+    }
+}
+
+/// A request whose attempts have failed so far.
+#[derive(Clone, Default)]
+pub(super) struct Retry {
+    /// The number of its latest attempt.
+    pub attempt: usize,
+    pub count: u32,
+    pub delay: f64,
+    pub tried: Vec<usize>,
 }
 
 impl Run<'_> {
@@ -31,7 +50,7 @@ impl Run<'_> {
             if let Some(client) = self.waiting_for(self.turn.refusals[at]) {
                 self.nodes.clients().fails(client, now);
                 self.records_answer(self.turn.refusals[at]);
-                self.goes_on(client);
+                self.has_failed(client);
             }
         }
         self.turn.replies.clear();
@@ -52,19 +71,32 @@ impl Run<'_> {
     }
 
     /// Schedules a client's next request after its operation has ended.
-    fn goes_on(&mut self, client: usize) {
+    pub(super) fn goes_on(&mut self, client: usize) {
         self.clients[client].waits = None;
+        self.clients[client].retry = None;
+        if client >= self.scenario.clients {
+            return self.leaves(client);
+        }
         let delay = match self.settled {
-            None => self.scenario.think * self.thinking.exponential(),
+            None => self.thinks(),
             Some(_) if self.changes.is_some() => self.before_change(),
             Some(_) => 0.0,
         };
         self.machine.ask_after(delay, client);
     }
 
+    pub(super) fn thinks(&mut self) -> f64 {
+        self.scenario
+            .demand
+            .tempo
+            .delay(self.machine.now(), self.scenario.think * self.thinking.exponential())
+    }
+
     pub(super) fn asks(&mut self, client: usize, reads: Option<bool>) {
         let (scenario, now) = (self.scenario, self.machine.now());
-        let Some(state) = self.clients.get_mut(client).filter(|it| it.waits.is_none()) else {
+        let Some(state) =
+            self.clients.get_mut(client).filter(|it| it.waits.is_none() && it.retry.is_none())
+        else {
             return;
         };
         let is_final = self.settled.is_some();
@@ -89,23 +121,42 @@ impl Run<'_> {
                 return self.goes_on(client);
             }
         }
-        let (node, request) = (client % scenario.roles[0], self.requests.len());
-        self.requests.push((client, Asked { node, is_final }));
-        state.waits = Some(request);
+        self.attempts(
+            client,
+            Asked { node: client % scenario.clients % scenario.roles[0], is_final },
+        );
+    }
+
+    /// Sends the call that a client has just invoked.
+    pub(super) fn attempts(&mut self, client: usize, asked: Asked) {
+        let (scenario, request, Asked { node, is_final }) =
+            (self.scenario, self.requests.len(), asked);
+        self.check_attempts();
+        self.requests.push((client, asked));
+        self.clients[client].waits = Some(request);
         if self.machine.is_down(node) {
-            // The node is down, so the request fails at once and has no effect.
-            self.nodes.clients().fails(client, now);
-            if let Some(recorder) = &mut self.machine.recorder {
-                recorder.begins(now, node, Cause::Call(request, String::new()));
-                recorder.answers(request);
-            }
-            return self.goes_on(client);
+            return self.rejects(request);
         }
         self.machine.call(node, request);
         if scenario.patience.is_none() {
             let timeout = scenario.final_timeout.filter(|_| is_final).unwrap_or(scenario.timeout);
             self.machine.give_up_after(timeout, request);
         }
+    }
+
+    /// A request fails at once and has no effect, because its node is down or full.
+    pub(super) fn rejects(&mut self, request: usize) {
+        let (Some(client), now) = (self.waiting_for(request), self.machine.now()) else { return };
+        self.nodes.clients().fails(client, now);
+        if let Some(recorder) = &mut self.machine.recorder {
+            recorder.begins(
+                now,
+                self.requests[request].1.node,
+                Cause::Call(request, String::new()),
+            );
+            recorder.answers(request);
+        }
+        self.has_failed(client);
     }
 
     pub(super) fn gives_up(&mut self, request: usize) {
@@ -115,7 +166,7 @@ impl Run<'_> {
             if let Some(recorder) = &mut self.machine.recorder {
                 recorder.begins(now, 0, Cause::GivingUp(client));
             }
-            self.goes_on(client);
+            self.has_failed(client);
         }
     }
 
@@ -129,7 +180,8 @@ impl Run<'_> {
                 .skip(self.scenario.nodes)
                 .for_each(|it| it.finals = self.finals);
         }
-        for client in 0..self.clients.len() {
+        for client in 0..self.clients.len().min(self.scenario.clients) {
+            self.clients[client].retry = None;
             let delay = self.turn_of(client);
             self.machine.ask_after(delay, client);
         }

@@ -1,15 +1,17 @@
 //! One run of a simulation: the nodes, the clients, and the simulated network that connects them.
 
 mod asking;
+mod auditing;
+mod filming;
+mod visitors;
 
-use super::audit::REPLACED;
 use super::auditor::Auditor;
 use super::brief::arrow_label;
 use super::clients::{CHANGES, Calls};
 use super::logs::LogChange;
 use super::machine::Machine;
 use super::nodes::{Input, Nodes, Turn, UNDER_WAY};
-use super::outcome::{Asked, Outcome, Unprinted};
+use super::outcome::{Asked, Course, Outcome, Unprinted};
 use super::pace::Timers;
 use super::property::{Broken, FLOODS, caught};
 use super::recorder::{Recorder, name_requests};
@@ -24,7 +26,9 @@ use super::watched::Watched;
 use super::workload::Workload;
 use asking::Client;
 use pillars_core::sim::Rng;
+use pillars_core::traffic::Frame;
 use pillars_core::watchdog::{Watch, watched};
+use visitors::Visitors;
 
 /// Which run to carry out, and what to record of it.
 #[derive(Clone, Copy)]
@@ -66,6 +70,7 @@ pub(crate) struct Ended {
     taken: Option<Schedule>,
     notes: Vec<(f64, String)>,
     watched: Watched,
+    course: Course,
 }
 
 impl Ended {
@@ -91,6 +96,7 @@ impl Ended {
             logs,
             watched,
             recording,
+            course: Unprinted(self.course),
         };
         (outcome, self.drawn, self.taken)
     }
@@ -119,7 +125,16 @@ struct Run<'a> {
     /// The violation that the auditor has found. It does not end the run.
     replaced: Option<Broken>,
     timers: Timers,
+    visitors: Option<Visitors<'a>>,
+    /// Each retry, with the attempt before it.
+    repeats: Vec<(usize, usize)>,
+    frames: Vec<Frame>,
+    /// The messages on each link since the last frame.
+    carried: Vec<u32>,
 }
+
+/// The steps that each attempt adds to the limit of a run under load.
+const STEPS_PER_ATTEMPT: u64 = 40;
 
 /// The number of events between two checks whether the user has interrupted the cell.
 const BATCH: u32 = 1024;
@@ -154,6 +169,10 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         auditor: scenario.audit.map(|it| Auditor::new(&scenario.roles, it, allowance)),
         replaced: None,
         timers: Timers::default(),
+        visitors: Visitors::of(scenario, number),
+        repeats: vec![],
+        frames: vec![],
+        carried: vec![],
     };
     run.machine.recorder = recorder;
     run.machine.script = schedule.map(|schedule| Box::new(schedule.script()));
@@ -173,6 +192,16 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         broken: run.replaced.or(run.broken),
         notes,
         watched: run.nodes.watched(run.timers),
+        course: Course {
+            nodes: scenario.nodes,
+            until: scenario.until,
+            faults: scenario.faults.clone(),
+            demand: scenario.demand.clone(),
+            repeats: run.repeats,
+            occupancy: run.machine.inboxes.into_iter().map(|it| it.occupancy).collect(),
+            supply: scenario.supply.clone(),
+            frames: run.frames,
+        },
         logs,
         drawn,
         recording: run.machine.recorder.map(|it| it.ends()),
@@ -189,9 +218,13 @@ impl Run<'_> {
         }
         let clients = if self.nodes.clients().exist() { scenario.clients } else { 0 };
         self.clients.truncate(clients);
-        for client in 0..clients {
-            let delay = scenario.think * self.thinking.exponential();
-            self.machine.ask_after(delay, client);
+        if self.visitors.is_some() && clients > 0 {
+            self.expects_visitor();
+        } else {
+            for client in 0..clients {
+                let delay = self.thinks();
+                self.machine.ask_after(delay, client);
+            }
         }
         let settled = scenario.settled().end;
         self.machine.settle_at(settled);
@@ -200,7 +233,7 @@ impl Run<'_> {
             + changes as f64 * self.before_change();
         let end = settled + scenario.patience.unwrap_or(reading) + self.turn_of(clients);
         let mut batch = 0;
-        while let Some(happens) = self.machine.next(end) {
+        while let Some(happens) = self.next(end) {
             batch += 1;
             if batch % BATCH == 0 {
                 pillars_core::interrupt::tick();
@@ -210,7 +243,10 @@ impl Run<'_> {
             if self.broken.is_some() {
                 break;
             }
-            if self.settled.is_some() && self.clients.iter().all(|client| client.is_done) {
+            if self.settled.is_some()
+                && self.visitors.as_ref().is_none_or(|it| it.busy == 0)
+                && self.clients[..clients].iter().all(|client| client.is_done)
+            {
                 break;
             }
         }
@@ -250,6 +286,9 @@ impl Run<'_> {
                 self.machine.reacts(Some(node), None);
             }
             Happens::GivesUp { request } => self.gives_up(request),
+            Happens::Rejects { request } => self.rejects(request),
+            Happens::Visits => self.visits(),
+            Happens::Retries { client } => self.retries(client),
             Happens::Settles => self.settles(),
             Happens::Crashes { node } => {
                 if let Some(tracer) = &mut self.tracer {
@@ -323,46 +362,6 @@ impl Run<'_> {
         self.machine.sabotages(|saboteur, now| saboteur.on_step(node_step, now));
     }
 
-    /// Shows a node's log to the auditor, and through it to the adversary.
-    fn audits(&mut self, node: usize) {
-        let (Some(auditor), now) = (&mut self.auditor, self.machine.now()) else { return };
-        if auditor.steps(node, self.turn.is_syncing, self.nodes, now)
-            && let Some(saboteur) = &mut self.machine.saboteur
-        {
-            if saboteur.plans_stale_election()
-                && auditor.of_role(saboteur.role).stale_node().is_some()
-            {
-                auditor.catch_up(self.nodes, now);
-            }
-            saboteur.on_log_change(auditor.of_role(saboteur.role), node, now);
-        }
-        self.notes_violation();
-    }
-
-    #[inline]
-    fn notes_violation(&mut self) {
-        if let Some((node, what)) = self.auditor.as_mut().and_then(|it| it.found.take())
-            && self.replaced.is_none()
-            && self.broken.is_none()
-        {
-            let (at, step) = (self.machine.now(), self.steps);
-            self.marks(node, REPLACED);
-            self.replaced = Some(Broken { property: REPLACED, what, at, step });
-        }
-    }
-
-    /// Lets the auditor read the final logs, and returns the losses of entries that have lasted.
-    fn ends_audit(&mut self) -> Vec<(f64, String)> {
-        // A handler that has been stopped may have left its node in any state.
-        let Some(auditor) = self.auditor.as_mut().filter(|_| self.broken.is_none()) else {
-            return vec![];
-        };
-        auditor.catch_up(self.nodes, self.machine.now());
-        let losses = auditor.lasting_losses(self.nodes);
-        self.notes_violation();
-        losses
-    }
-
     /// Traces a step, checks the safety properties, and enforces the limit on steps.
     #[inline]
     fn has_done(&mut self, node: usize) {
@@ -376,17 +375,22 @@ impl Run<'_> {
             }
         }
         self.checks(node);
-        if self.steps > self.scenario.steps {
+        if self.steps > self.scenario.steps && self.steps > self.most_steps() {
             let what = format!(
                 "the replicas took {} steps in {now:.0} ms and have not come to rest; does one send \
                  messages or set timers without end?",
-                self.scenario.steps
+                self.most_steps()
             );
             self.floods(node, what, " Allow more by Scenario::steps");
         }
     }
 
     #[inline]
+    fn most_steps(&self) -> u64 {
+        let grows = self.scenario.demand.can_flood() && !self.scenario.origin.has_steps;
+        self.scenario.steps + if grows { STEPS_PER_ATTEMPT * self.requests.len() as u64 } else { 0 }
+    }
+
     fn checks(&mut self, node: usize) {
         if self.scenario.is_watched
             && let Some((property, what)) = self.nodes.violation(node)
@@ -420,6 +424,9 @@ impl Run<'_> {
         let (now, mut highest) = (self.machine.now(), 0);
         for (to, message) in self.turn.sends.drain(..) {
             highest = highest.max(message);
+            if let Some(count) = self.carried.get_mut(node * self.scenario.nodes + to) {
+                *count += 1;
+            }
             if let Some(tracer) = &mut self.tracer {
                 let (text, label) =
                     (self.nodes.message(message), self.nodes.message_label(node, message));

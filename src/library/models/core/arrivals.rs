@@ -1,21 +1,18 @@
 //! Arrival processes: when customers arrive at a queue.
 
-use pillars_core::checks::{not_negative, positive};
-use pillars_core::sim::drawn::Drawn;
-use pillars_core::sim::{Distribution, Rng};
+use crate::checks::{not_negative, positive};
+use crate::sim::drawn::Drawn;
+use crate::sim::{Distribution, Rng};
 use std::fmt;
 use std::sync::Arc;
 
-/// An arrival process: when customers arrive at a queue or a load balancer.
+/// An arrival process: when customers arrive at a queue, a load balancer, a `Simulation` or a `Scenario`.
 ///
 /// ```
-/// # use pillars_core::sim::Distribution;
-/// # use pillars_work::{Arrivals, Queue};
+/// # use pillars_core::arrivals::Arrivals;
 /// // Bursts: 10 requests per second for 1 s, then 0.5 per second for 20 s.
 /// let bursts = Arrivals::modulated(&[(10.0, 1.0), (0.5, 20.0)]);
-/// let steady = Queue::mm1(bursts.rate(), 2.0).theory().unwrap();
-/// let queue = Queue::new(bursts, Distribution::with_rate(2.0), 1).theory().unwrap();
-/// assert!(queue.wait > 3.0 * steady.wait);
+/// assert_eq!(bursts.rate(), 20.0 / 21.0);
 /// ```
 #[derive(Clone, Debug, PartialEq)]
 pub struct Arrivals(Kind);
@@ -83,7 +80,7 @@ impl Arrivals {
     /// schedule begins again.
     ///
     /// ```
-    /// # use pillars_work::Arrivals;
+    /// # use pillars_core::arrivals::Arrivals;
     /// // Two hours of calm, a rush hour, and five more hours of calm, in minutes.
     /// let day = Arrivals::schedule(&[(0.5, 120.0), (1.5, 60.0), (0.5, 300.0)]);
     /// assert_eq!(day.rate(), 0.625);
@@ -157,7 +154,8 @@ impl Arrivals {
     }
 
     /// The states of a modulated process: the rate and mean duration of each.
-    pub(super) fn states(&self) -> Option<&[(f64, f64)]> {
+    #[doc(hidden)]
+    pub fn states(&self) -> Option<&[(f64, f64)]> {
         match &self.0 {
             Kind::Modulated(states) => Some(states),
             _ => None,
@@ -165,7 +163,8 @@ impl Arrivals {
     }
 
     /// The mean number of arrivals in one cycle of a schedule, unless its rate is constant.
-    pub(super) fn cycle(&self) -> Option<f64> {
+    #[doc(hidden)]
+    pub fn cycle(&self) -> Option<f64> {
         let Kind::Scheduled(periods) = &self.0 else { return None };
         let varies = periods.iter().any(|(rate, _)| *rate != periods[0].0);
         varies.then(|| periods.iter().map(|(rate, duration)| rate * duration).sum())
@@ -173,7 +172,8 @@ impl Arrivals {
 
     /// The periods before `end` in which a schedule has its highest rate. There are none if the rate
     /// is constant, or changes too often to be drawn.
-    pub(super) fn rushes(&self, end: f64) -> Vec<(f64, f64)> {
+    #[doc(hidden)]
+    pub fn rushes(&self, end: f64) -> Vec<(f64, f64)> {
         let Kind::Scheduled(periods) = &self.0 else { return vec![] };
         let peak = periods.iter().map(|(rate, _)| *rate).fold(0.0, f64::max);
         let round: f64 = periods.iter().map(|(_, duration)| duration).sum();
@@ -209,7 +209,8 @@ impl Arrivals {
     /// and rounding makes two sums of the same times differ by this much after about 200,000 terms.
     /// It is smaller for a trace that starts late, such as one with Unix times, so that short waits
     /// still count.
-    pub(super) fn rounding<'a>(&self, services: impl IntoIterator<Item = &'a Distribution>) -> f64 {
+    #[doc(hidden)]
+    pub fn rounding<'a>(&self, services: impl IntoIterator<Item = &'a Distribution>) -> f64 {
         let in_steps = |law: &Distribution| law.is_deterministic() || law.measured().is_some();
         if !services.into_iter().any(in_steps) {
             return 0.0;
@@ -236,7 +237,8 @@ impl Arrivals {
     }
 
     /// Starts the sequence of arrivals.
-    pub(super) fn begin(&self, stream: Rng) -> Coming<'_> {
+    #[doc(hidden)]
+    pub fn begin(&self, stream: Rng) -> Coming<'_> {
         match &self.0 {
             Kind::Renewal(between) => Coming::Renewal(Drawn::new(between, stream)),
             Kind::Modulated(states) => Coming::Modulated { states, stream, state: 0, left: None },
@@ -263,7 +265,8 @@ impl fmt::Display for Arrivals {
 }
 
 /// The arrivals during a simulation.
-pub(super) enum Coming<'a> {
+#[doc(hidden)]
+pub enum Coming<'a> {
     Renewal(Drawn<'a>),
     Modulated {
         states: &'a [(f64, f64)],
@@ -285,6 +288,7 @@ pub(super) enum Coming<'a> {
 impl Coming<'_> {
     /// The time until the next arrival; infinity after the last one.
     #[inline]
+    #[expect(clippy::should_implement_trait, reason = "the times never end")]
     pub fn next(&mut self) -> f64 {
         match self {
             Self::Renewal(between) => between.next(),
@@ -300,6 +304,7 @@ impl Coming<'_> {
 }
 
 /// The next arrival comes when the integral of the rate has grown by an exponential amount.
+#[inline]
 fn scheduled(periods: &[(f64, f64)], stream: &mut Rng, period: &mut usize, left: &mut f64) -> f64 {
     let (mut needed, mut waited) = (stream.exponential(), 0.0);
     loop {
@@ -308,7 +313,7 @@ fn scheduled(periods: &[(f64, f64)], stream: &mut Rng, period: &mut usize, left:
             *left -= needed / rate;
             return waited + needed / rate;
         }
-        pillars_core::interrupt::tick();
+        crate::interrupt::tick();
         needed -= rate * *left;
         waited += *left;
         *period = (*period + 1) % periods.len();
@@ -316,6 +321,7 @@ fn scheduled(periods: &[(f64, f64)], stream: &mut Rng, period: &mut usize, left:
     }
 }
 
+#[inline]
 fn modulated(
     states: &[(f64, f64)],
     stream: &mut Rng,

@@ -1,14 +1,14 @@
 //! Backoff: when rejected customers retry.
 
-use pillars_core::checks::positive;
-use pillars_core::sim::Rng;
+use crate::checks::positive;
+use crate::sim::Rng;
 
 /// A backoff policy: how long to wait before each retry, and how many retries to make (Brooker, AWS
 /// Architecture Blog, 2015, compares kinds of jitter).
 ///
 /// ```
 /// # use pillars_core::sim::Rng;
-/// # use pillars_work::{Backoff, Jitter};
+/// # use pillars_core::backoff::{Backoff, Jitter};
 /// let backoff = Backoff::exponential(1.0, 5.0, 4).jitter(Jitter::None);
 /// let mut random = Rng::new(1, 0, "backoff");
 /// let waits: Vec<_> = (0..5).map(|retries| backoff.delay(retries, 0.0, &mut random)).collect();
@@ -27,15 +27,11 @@ pub struct Backoff {
 /// together do not retry together.
 ///
 /// ```
-/// # use pillars_core::{sim::Distribution, sim::Trials};
-/// # use pillars_work::{Backoff, Contention, Jitter};
-/// // 50 clients change the same row at the same time; each message takes 1 ms.
-/// let clients = Contention::new(50, Distribution::deterministic(1.0));
-/// let calls = |jitter| {
-///     let backoff = Backoff::exponential(1.0, 64.0, 10).jitter(jitter);
-///     clients.clone().backoff(backoff).simulate(Trials::new(4, 20)).calls.mean
-/// };
-/// assert!(calls(Jitter::Full) < 0.5 * calls(Jitter::None));
+/// # use pillars_core::{backoff::Backoff, backoff::Jitter, sim::Rng};
+/// // The third wait is 4 without jitter. `Contention` shows what jitter saves.
+/// let backoff = Backoff::exponential(1.0, 64.0, 10).jitter(Jitter::Equal);
+/// let wait = backoff.delay(2, 0.0, &mut Rng::new(1, 0, "backoff")).unwrap();
+/// assert!((2.0..4.0).contains(&wait));
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Jitter {
@@ -85,7 +81,8 @@ impl Backoff {
     }
 
     /// The same backoff without a limit on the retries.
-    pub(super) fn without_end(self) -> Self {
+    #[doc(hidden)]
+    pub fn without_end(self) -> Self {
         Self { tries: u32::MAX, ..self }
     }
 

@@ -1,6 +1,8 @@
 //! The event loop for queues without a recursion: any discipline, limited capacity, customers that
 //! lose patience or retry, servers that fail.
 
+mod timers;
+
 use super::arrivals::Coming;
 use super::discipline::{Chosen, Crowd, Customer, Discipline, Ranked, Stack, Waiting};
 use super::queue::Queue;
@@ -66,10 +68,15 @@ struct Place {
 
 /// Kept small, because a calendar moves its events; customers that retry are in a separate list.
 enum Timer {
-    LosesPatience { place: u32, version: u32 },
+    LosesPatience {
+        place: u32,
+        version: u32,
+    },
     ComesAgain(u32),
     Breaks(u32),
     IsRepaired(u32),
+    /// From now on, this many servers take customers.
+    Shift(u32),
 }
 
 #[derive(Clone, Copy, Default)]
@@ -95,6 +102,8 @@ struct Engine<'a, W, F, T> {
     servers: Vec<Server>,
     /// The servers that can start at once, with the latest to become idle on top.
     idle: Vec<u32>,
+    /// The servers from this number on take no more customers.
+    on_duty: u32,
     /// The time at which each server finishes.
     departures: Clocks,
     timers: Calendar<Timer>,
@@ -136,6 +145,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
             free: vec![],
             servers: vec![Server::default(); queue.servers],
             idle: (0..servers).rev().collect(),
+            on_duty: servers,
             departures: Clocks::new(queue.servers),
             timers: Calendar::new(),
             away: vec![],
@@ -156,6 +166,9 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
             },
             tally: Tally::of(queue.classes.len()),
         };
+        for &(time, servers) in engine.witness.shifts() {
+            engine.timers.schedule_at(time, Timer::Shift(servers as u32));
+        }
         if let Some((up, _)) = &queue.breakdowns {
             for server in 0..servers {
                 let time = up.sample(&mut engine.streams.breakdowns);
@@ -167,7 +180,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
 
     fn run(mut self) -> Run {
         let all = self.order.warmup + self.order.counted;
-        let mut arrival = self.coming.next();
+        let mut arrival = self.witness.gap(0.0, self.coming.next());
         let mut batch = 0;
         if self.order.warmup == 0 {
             self.tally.open();
@@ -192,7 +205,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
                 self.advance(arrival);
                 let customer = self.newcomer();
                 self.enters(customer);
-                arrival = self.now + self.coming.next();
+                arrival = self.now + self.witness.gap(self.now, self.coming.next());
             } else {
                 break;
             }
@@ -365,6 +378,9 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
     /// An idle server takes the next customer, or waits for one.
     #[inline]
     fn takes_next(&mut self, server: u32) {
+        if T::IS_PRESENT && server >= self.on_duty {
+            return self.departures.set(server as usize, f64::INFINITY);
+        }
         while let Some(place) = self.waiting.pop(&mut self.streams.discipline) {
             if self.places[place as usize].state == State::Gone {
                 self.places[place as usize].state = State::Free;
@@ -388,62 +404,6 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
         self.present -= 1;
         if state == State::Free {
             self.free.push(place);
-        }
-    }
-
-    fn expires(&mut self, event: Timer) {
-        match event {
-            Timer::LosesPatience { place, version } => {
-                let at = &self.places[place as usize];
-                if at.version != version || at.state != State::Waits {
-                    return;
-                }
-                let (customer, entered) = (at.customer, at.entered);
-                let state = if self.waiting.gone(place) { State::Free } else { State::Gone };
-                self.waits -= 1;
-                self.tell(QUEUE, customer, Change::GivesUp);
-                self.leaves(place, state);
-                self.turned_away(customer, Outcome::Abandoned, entered);
-            }
-            Timer::ComesAgain(at) => {
-                self.home.push(at);
-                let customer = self.away[at as usize];
-                self.tell(AWAY, customer, Change::Finishes);
-                self.enters(customer);
-            }
-            Timer::Breaks(server) => {
-                self.witness.sees(self.now, QUEUE, Job::default(), Change::Breaks(server));
-                self.servers[server as usize].is_down = true;
-                self.idle.retain(|other| *other != server);
-                if let Some(place) = self.servers[server as usize].job {
-                    // The customer stays there until the server is repaired.
-                    let at = &mut self.places[place as usize];
-                    at.customer.left -= self.now - at.since;
-                    self.departures.set(server as usize, f64::INFINITY);
-                    self.busy -= 1;
-                }
-                if let Some((_, repair)) = &self.queue.breakdowns {
-                    let time = self.now + repair.sample(&mut self.streams.breakdowns);
-                    self.timers.schedule_at(time, Timer::IsRepaired(server));
-                }
-            }
-            Timer::IsRepaired(server) => {
-                self.witness.sees(self.now, QUEUE, Job::default(), Change::IsRepaired(server));
-                self.servers[server as usize].is_down = false;
-                match self.servers[server as usize].job.take() {
-                    // Customers that arrived in the meantime may have precedence.
-                    Some(place) if self.queue.discipline.is_preemptive() => {
-                        self.waits_again(place);
-                        self.takes_next(server);
-                    }
-                    Some(place) => self.begins(place, server),
-                    None => self.takes_next(server),
-                }
-                if let Some((up, _)) = &self.queue.breakdowns {
-                    let time = self.now + up.sample(&mut self.streams.breakdowns);
-                    self.timers.schedule_at(time, Timer::Breaks(server));
-                }
-            }
         }
     }
 
