@@ -10,6 +10,8 @@ mod cluster;
 mod earlier_names;
 mod earlier_paths;
 mod host;
+mod live;
+mod loaded;
 mod processes;
 mod quoted;
 mod textbook;

@@ -36,7 +36,7 @@ impl Goal {
             crate_name: CRATE,
             profile: "dev",
             arguments: &["rustc", "--lib", "--crate-type", "dylib", "--config", SETTINGS],
-            flags: dynamic_flags().collect(),
+            flags: dynamic_flags().chain(["--cfg=pillars_kernel".to_owned()]).collect(),
             wrapper: None,
             weights: &[
                 ("pillars-tools", 35.0),

@@ -2,7 +2,7 @@
 //!
 //! Messages go through standard output, so that they keep their place among the text that the cell
 //! prints. A message is [`MARK`], a JSON object and a line feed. Outside a notebook (without
-//! `PILLARS_CELL` in the environment) the plain text is printed instead.
+//! `PILLARS_CELL` in the environment) the plain text is printed instead, or in evcxr its markers.
 
 pub(crate) mod doubts;
 pub(crate) mod motion;
@@ -67,6 +67,17 @@ impl Bundle {
         self.data.insert("image/png".to_owned(), Value::String(STANDARD.encode(png)));
         self.metadata.insert("image/png".to_owned(), json!({ "width": width, "height": height }));
         self
+    }
+
+    /// Shows the output where our kernel does not run.
+    fn print(&self) {
+        let richest = ["text/html", "image/svg+xml", "image/png", "text/markdown"]
+            .into_iter()
+            .find_map(|mime| Some((mime, self.text(mime)?)));
+        match richest.filter(|_| in_evcxr()) {
+            Some((mime, text)) => println!("EVCXR_BEGIN_CONTENT {mime}\n{text}\nEVCXR_END_CONTENT"),
+            None => println!("{}", self.text("text/plain").unwrap_or_default()),
+        }
     }
 
     fn media(&self) -> Media {
@@ -164,7 +175,7 @@ impl Handle {
         if in_a_cell() {
             send(&Message::Update { media: bundle.media(), id: self.id.clone() });
         } else {
-            println!("{}", bundle.text("text/plain").unwrap_or_default());
+            bundle.print();
         }
     }
 }
@@ -190,7 +201,7 @@ pub fn display<By>(value: impl Shows<By>) -> Handle {
     if in_a_cell() {
         send(&Message::Display { media: bundle.media(), id: Some(handle.id.clone()) });
     } else {
-        println!("{}", bundle.text("text/plain").unwrap_or_default());
+        bundle.print();
     }
     handle
 }
@@ -253,7 +264,7 @@ pub(crate) fn show_result(bundle: &Bundle) {
         return;
     }
     if !in_a_cell() {
-        println!("{}", bundle.text("text/plain").unwrap_or_default());
+        bundle.print();
         return;
     }
     send(&Message::Result(bundle.media()));
@@ -317,6 +328,11 @@ pub(crate) fn flush_while_cells_run(chore: fn()) {
         }
     };
     let _ = std::thread::Builder::new().name("flush".to_owned()).spawn(flush);
+}
+
+/// Whether this process runs the cells of the stock evcxr kernel.
+pub(crate) fn in_evcxr() -> bool {
+    !in_a_cell() && std::env::var_os("EVCXR_IS_RUNTIME").is_some()
 }
 
 pub(crate) fn in_a_cell() -> bool {

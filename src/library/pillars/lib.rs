@@ -45,6 +45,8 @@ pub mod chart;
 mod comm;
 mod content;
 pub mod display;
+#[cfg(all(unix, not(pillars_kernel)))]
+mod evcxr;
 pub mod experiment;
 mod fields;
 pub mod interact;

@@ -27,11 +27,13 @@ pub use crate::control::{
     TandemQueue, Threshold, Timeout, TokenBucket, Unstable, Watched,
 };
 pub use crate::display::{Bundle, Handle, Rich, clear_output, display};
+#[cfg(all(unix, not(pillars_kernel)))]
+pub use crate::evcxr::InEvcxr as _;
 pub use crate::experiment::{
     Animate as _, AnimateSimulation as _, AnswerSheet, BalancerTables as _, ChainDiagram as _,
-    FittedChart as _, HistoryTimeline as _, MeasureTables as _, NextSteps, QueueTables as _,
-    RetryStormTables as _, Rules, RulesCheck, SurveyTimeline as _, Sweep, about, arithmetic,
-    between, claim, claims, exercise, surveys, sweep,
+    FittedChart as _, HistoryTimeline as _, MeasureTables as _, NextSteps, OverTime,
+    QueueTables as _, RetryStormTables as _, Rules, RulesCheck, SurveyTimeline as _, Sweep,
+    Timed as _, about, arithmetic, between, claim, claims, exercise, surveys, sweep,
 };
 pub use crate::intelligence::{
     Abr, Accuracy, Admission, Alarm, ArmStatistics, Autoscaler, AverageRunLength, Bandit,
@@ -42,7 +44,7 @@ pub use crate::intelligence::{
     ScalingSurvey, Share, Smoothing, Tier, Trace, Video, Watch, Watcher, bayes_optimum,
     gittins_index,
 };
-pub use crate::interact::{Play as _, choice, slider};
+pub use crate::interact::{LiveView, Play as _, choice, slider};
 #[cfg(unix)]
 pub use crate::interact::{explore, interact};
 #[cfg(unix)]

@@ -7,7 +7,7 @@ use super::placing::Area;
 use super::series::{Look, error_bar, line, mark};
 use super::{Chart, Kind, shapes};
 use plotters::coord::Shift;
-use plotters::prelude::DrawingArea;
+use plotters::prelude::{Color as _, DrawingArea, Rectangle};
 use plotters::style::text_anchor::HPos;
 
 const LINE_HEIGHT: i32 = 42;
@@ -129,6 +129,10 @@ fn swatch<DB: Canvas>(
         Kind::Histogram | Kind::Bars | Kind::Band => {
             let corners = ((centre - 16, middle - 14), (centre + 16, middle + 14));
             return shapes::block(area, &all, corners, look.colour);
+        }
+        Kind::Area(colour) => {
+            let corners = [(centre - 16, middle - 14), (centre + 16, middle + 14)];
+            return area.draw(&Rectangle::new(corners, colour.filled()));
         }
         Kind::Dots => {}
     }

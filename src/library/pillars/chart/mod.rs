@@ -1,6 +1,7 @@
 //! Charts: lines for theory, dots with error bars for simulation, and plots of measured data. A
 //! chart knows no models; it gets plain series of numbers.
 
+mod areas;
 mod bins;
 mod caption;
 mod checks;
@@ -77,7 +78,11 @@ pub struct Chart {
     bins: Bins,
     shows_values: bool,
     has_own_axes: bool,
+    /// Whether the series leave room for the labels of the periods.
+    has_headroom: bool,
     doubts: Vec<Doubt>,
+    /// The sentence that stands for all gaps in its lines, if they have one cause.
+    why_gaps: Option<&'static str>,
 }
 
 /// The largest number of series in a chart.
@@ -124,6 +129,8 @@ struct Series {
     sample: Option<Sample>,
     /// Where a line has no value: the index of the next point, and the missing x.
     gaps: Vec<(usize, f64)>,
+    /// The indexes of its colour and its pattern, if they do not follow from its place.
+    look: Option<(usize, usize)>,
 }
 
 #[derive(Clone, Debug)]
@@ -170,6 +177,8 @@ enum Kind {
     Histogram,
     Bars,
     Band,
+    /// A band that is stacked on the one before it, and has a colour of its own.
+    Area(::plotters::style::RGBColor),
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -194,7 +203,9 @@ impl Chart {
             bins: Bins::Chosen,
             shows_values: false,
             has_own_axes: false,
+            has_headroom: false,
             doubts: vec![],
+            why_gaps: None,
         }
     }
 
@@ -274,6 +285,22 @@ impl Chart {
         chart
     }
 
+    /// Fixes the colour and the pattern of the last series.
+    pub(crate) fn looking(mut self, look: (usize, usize)) -> Self {
+        if let Some(last) = self.series.last_mut() {
+            last.look = Some(look);
+        }
+        self
+    }
+
+    pub(crate) fn with_headroom(self) -> Self {
+        Self { has_headroom: true, ..self }
+    }
+
+    pub(crate) fn explaining_gaps(self, sentence: &'static str) -> Self {
+        Self { why_gaps: Some(sentence), ..self }
+    }
+
     /// Sets the doubts that the caption shows.
     pub(crate) fn doubted(self, doubts: Vec<Doubt>) -> Self {
         Self { doubts, ..self }
@@ -312,6 +339,7 @@ impl Chart {
             points,
             sample: None,
             gaps: vec![],
+            look: None,
         });
         self
     }
@@ -355,7 +383,8 @@ impl Chart {
     fn colour(&self, series: usize) -> usize {
         let own = &self.series[series];
         let pair = |other: &Series| other.kind != own.kind && other.quantity() == own.quantity();
-        self.series[..series].iter().position(pair).unwrap_or(series)
+        let first = self.series[..series].iter().position(pair).unwrap_or(series);
+        self.series[..first].iter().filter(|it| !matches!(it.kind, Kind::Area(_))).count()
     }
 }
 

@@ -11,6 +11,8 @@ pub fn sentences(chart: &Chart) -> Vec<String> {
         let xs: Vec<f64> = series.gaps.iter().map(|(_, x)| *x).collect();
         format!("“{}” has no finite value at {}.", series.name, some_of(&xs))
     });
+    let mut gaps: Vec<String> = gaps.map(|own| chart.why_gaps.map_or(own, str::to_owned)).collect();
+    gaps.dedup();
     let outside: Vec<String> =
         chart.series.iter().filter_map(|series| outside(chart, series)).collect();
     let outside =

@@ -42,14 +42,17 @@ impl Scale {
     }
 
     pub fn of_y(chart: &Chart) -> Self {
-        let widened = |(low, high): Span| match (chart.shows_values, chart.y.log) {
-            (false, _) => (low, high),
-            (true, true) => (low, (high * (high / low).powf(FOR_VALUES).max(1.1)).min(f64::MAX)),
-            (true, false) => {
-                let room = FOR_VALUES * (high - low);
-                (if low < 0.0 { low - room } else { low }, high + room)
-            }
-        };
+        let widened =
+            |(low, high): Span| match (chart.shows_values || chart.has_headroom, chart.y.log) {
+                (false, _) => (low, high),
+                (true, true) => {
+                    (low, (high * (high / low).powf(FOR_VALUES).max(1.1)).min(f64::MAX))
+                }
+                (true, false) => {
+                    let room = FOR_VALUES * (high - low);
+                    (if low < 0.0 { low - room } else { low }, high + room)
+                }
+            };
         Self::over(span_up(chart).map(widened), &chart.y, true)
     }
 

@@ -41,11 +41,20 @@ pub fn draw<DB: Canvas>(
             plot.map_coordinate(&at).0
         })?;
     }
-    for (i, series) in of_kind(Kind::Band) {
-        let side =
-            |sign: f64| series.points.iter().map(move |point| place(point, sign * point.bar));
-        let sides = [1.0, -1.0].map(|sign| side(sign).collect());
-        shapes::band(area, &inside, sides, looks[i].colour)?;
+    for (series, look) in chart.series.iter().zip(&looks) {
+        // A bitmap would show an area without height as a line.
+        let (colour, parts) = match series.kind {
+            Kind::Band => (look.colour.mix(0.25), vec![&series.points[..]]),
+            Kind::Area(colour) => {
+                (colour.into(), series.points.split(|it| it.bar == 0.0).collect())
+            }
+            _ => continue,
+        };
+        for points in parts.into_iter().filter(|points| !points.is_empty()) {
+            let side =
+                |sign: f64| points.iter().map(|point| place(point, sign * point.bar)).collect();
+            shapes::band(area, &inside, [1.0, -1.0].map(side), colour)?;
+        }
     }
     for (i, series) in of_kind(Kind::Histogram) {
         for bar in series.points.iter().filter(|bar| bar.y > 0.0) {
@@ -143,6 +152,10 @@ impl Look {
     pub fn all(chart: &Chart) -> Vec<Self> {
         let mut looks: Vec<Self> = vec![];
         for (at, series) in chart.series.iter().enumerate() {
+            if let Some((colour, nth)) = series.look {
+                looks.push(Self { colour: COLOURS[colour % COLOURS.len()], nth });
+                continue;
+            }
             let colour = COLOURS[chart.colour(at) % COLOURS.len()];
             let same = || looks.iter().zip(&chart.series).filter(|(_, it)| it.kind == series.kind);
             // Colours repeat if there are many series. A repeated colour gets a different dash pattern or mark.

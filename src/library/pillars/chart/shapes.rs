@@ -49,10 +49,10 @@ pub fn band<DB: Canvas>(
     area: &DrawingArea<DB, Shift>,
     plot: &Area,
     [upper, lower]: [Vec<(i32, i32)>; 2],
-    colour: RGBColor,
+    colour: RGBAColor,
 ) -> Result<(), Failure<DB>> {
     let outline = within(upper.into_iter().chain(lower.into_iter().rev()).collect(), plot);
-    area.draw(&Polygon::new(outline, colour.mix(0.25).filled()))
+    area.draw(&Polygon::new(outline, colour.filled()))
 }
 
 /// The part of a polygon that lies in the plot (Sutherland and Hodgman, 1974).

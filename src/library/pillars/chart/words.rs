@@ -112,11 +112,15 @@ fn sentence(series: &Series, names: &Ticks) -> String {
         Kind::Line => "Line",
         Kind::Steps => "Distribution",
         Kind::Dots => "Dots with error bars",
+        Kind::Area(_) => "Area",
         Kind::Band => "Middle of the band",
         Kind::Scatter | Kind::Histogram | Kind::Bars => return measured(series, names),
     };
     let name = &series.name;
     let mut points = series.points.clone();
+    if let Kind::Area(_) = series.kind {
+        points.iter_mut().for_each(|point| point.y = 2.0 * point.bar);
+    }
     points.sort_by(|a, b| a.x.total_cmp(&b.x));
     let (Some(first), Some(last)) = (points.first(), points.last()) else {
         return format!("{what} “{name}” without points");

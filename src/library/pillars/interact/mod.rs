@@ -2,11 +2,12 @@
 //! draws the figure for every position in advance, so it also works in saved pages. [`interact`]
 //! draws it when a control moves, which needs a running kernel. Its widgets are those of
 //! ipywidgets, which JupyterLab and other front ends support. So are those with which [`Play`] lets
-//! the reader choose each step of a protocol.
+//! the reader choose each step of a protocol, or disturb a [`LiveView`].
 
 mod controls;
 #[cfg(unix)]
 mod explore;
+mod live;
 #[cfg(unix)]
 mod model;
 #[cfg(unix)]
@@ -16,6 +17,7 @@ mod play;
 pub use controls::{Choice, Control, Controls, Slider, Steps, choice, slider};
 #[cfg(unix)]
 pub use explore::explore;
+pub use live::LiveView;
 pub use play::Play;
 #[doc(hidden)]
 pub use play::page;

@@ -5,6 +5,7 @@ use super::super::model::Model;
 use super::game::Game;
 use super::test_cell::test_cell;
 use crate::chart::stepper::PROJECTOR;
+use crate::display::motion::Projector;
 use crate::runs::verdict;
 use crate::runs::words::{banner, note};
 use crate::text::{content, escape};
@@ -29,18 +30,8 @@ pub struct Board {
 
 impl Board {
     pub fn open(game: &Game, news: &Value) -> Self {
-        let widget = |name: &str, class: &str, mut state: Value| {
-            state["_dom_classes"] = json!([format!("pillars-play-{class}")]);
-            Model::open(name, true, state)
-        };
-        let html = |class: &str, html: String| widget("HTML", class, json!({ "value": html }));
         let status = html("status", verdict(&game.now.run));
-        let picture = html(
-            "picture",
-            format!("<style>{STYLE}</style>{}", PROJECTOR.element(&Value::Null, "")),
-        );
-        let news = html("news", hidden(news));
-        let moves = widget("Text", "move", json!({ "value": "" }));
+        let [picture, news, moves] = channel(&PROJECTOR, news);
         let cell = html("cell", code(game));
         let titles = ["This run as a test, to copy into a cell"];
         let test =
@@ -65,7 +56,25 @@ impl Board {
     }
 }
 
-fn hidden(news: &Value) -> String {
+pub fn widget(name: &str, class: &str, mut state: Value) -> Model {
+    state["_dom_classes"] = json!([format!("pillars-play-{class}")]);
+    Model::open(name, true, state)
+}
+
+fn html(class: &str, html: String) -> Model {
+    widget("HTML", class, json!({ "value": html }))
+}
+
+/// The widgets for the picture, its news and its moves.
+pub fn channel(projector: &Projector, news: &Value) -> [Model; 3] {
+    [
+        html("picture", format!("<style>{STYLE}</style>{}", projector.element(&Value::Null, ""))),
+        html("news", hidden(news)),
+        widget("Text", "move", json!({ "value": "" })),
+    ]
+}
+
+pub fn hidden(news: &Value) -> String {
     format!("<span data-news=\"{}\"></span>", escape(&news.to_string()))
 }
 

@@ -4,18 +4,24 @@
 #[cfg(unix)]
 mod board;
 mod game;
+#[cfg(unix)]
+mod live_session;
 mod news;
+#[cfg(unix)]
+mod open;
 pub mod page;
 #[cfg(unix)]
 mod session;
 mod test_cell;
 mod turns;
 
+use super::live::LiveView;
 use crate::display::{self, Bundle};
+use page::Caught;
 use pillars_models::tools::actor::{Fuzzed, ModelCheck, Replay, Service, System};
 
 /// Lets you play the adversary against a `System`, from its start, from a `Replay`, or from the
-/// counterexample of `fuzz` or `model_check`.
+/// counterexample of `fuzz` or `model_check`. It also opens a [`LiveView`].
 pub trait Play {
     /// Shows the moving picture of the run, in which you choose what happens next. Click a message to
     /// deliver or lose it. Click a node to fire its timer, complete its sync, send it a request, crash
@@ -55,9 +61,18 @@ impl<O: Service> Play for System<O> {
 
 impl Play for Replay {
     fn play(&self) {
-        if !page::catches(self) {
+        if !page::catches(|| Caught::Board(Box::new(self.clone()))) {
             #[cfg(unix)]
             session::open(self);
+        }
+    }
+}
+
+impl Play for LiveView {
+    fn play(&self) {
+        if !page::catches(|| Caught::View(self.clone())) {
+            #[cfg(unix)]
+            live_session::open(self);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A board in a page of the book, which has no kernel. A worker sends requests in JSON, and gets an answer to each.
+//! A board or a live view in a page of the book, which has no kernel. A worker sends requests in JSON, and gets an answer to each.
 //!
 //! | request | what happens |
 //! |---|---|
@@ -6,9 +6,11 @@
 //! | `{"value": ".."}` | makes the move that the picture has written |
 //! | `{"search": true}` | lets the model checker go on from the reader's place |
 
+use super::super::live::{self, LiveView};
 use super::game::Move;
 use super::turns::{Turns, wanted};
 use crate::chart::stepper::PROJECTOR;
+use crate::display::motion::Projector;
 use crate::runs::verdict;
 use pillars_models::tools::actor::{ModelCheck, Replay, StepKind};
 use serde_json::{Value, json};
@@ -17,15 +19,27 @@ use std::cell::RefCell;
 /// The states after which a search stops. A phone has little memory.
 const STATES: usize = 500_000;
 
+/// What a program has called `play` on.
+pub(super) enum Caught {
+    Board(Box<Replay>),
+    View(LiveView),
+}
+
+/// What the page plays. A view has the number of its turn.
+enum Open {
+    Board(Box<Turns>),
+    View(LiveView, usize),
+}
+
 thread_local! {
     /// While a program runs, the runs on which it has called `play`.
-    static CAUGHT: RefCell<Option<Vec<Replay>>> = const { RefCell::new(None) };
-    static OPEN: RefCell<Option<Turns>> = const { RefCell::new(None) };
+    static CAUGHT: RefCell<Option<Vec<Caught>>> = const { RefCell::new(None) };
+    static OPEN: RefCell<Option<Open>> = const { RefCell::new(None) };
 }
 
 /// Takes the run, if a page has asked for it.
-pub(super) fn catches(run: &Replay) -> bool {
-    CAUGHT.with_borrow_mut(|caught| caught.as_mut().map(|all| all.push(run.clone())).is_some())
+pub(super) fn catches(run: impl FnOnce() -> Caught) -> bool {
+    CAUGHT.with_borrow_mut(|caught| caught.as_mut().map(|all| all.push(run())).is_some())
 }
 
 /// Answers a request. Each program calls `play`.
@@ -35,38 +49,65 @@ pub(super) fn catches(run: &Replay) -> bool {
 pub fn answer(request: &str, programs: &[fn()]) -> String {
     let request: Value = serde_json::from_str(request).expect("the request is not JSON");
     let number = |name: &str| request[name].as_u64().and_then(|it| usize::try_from(it).ok());
-    let (turns, said) = match number("open") {
-        Some(program) => {
-            open(programs[program], request["schedule"].as_str(), number("turn").unwrap_or(0))
+    let (schedule, turn) = (request["schedule"].as_str(), number("turn").unwrap_or(0));
+
+    let answer = match (number("open").map(|at| start_of(programs[at])), OPEN.take()) {
+        (Some(Caught::Board(start)), _) => {
+            let (turns, said) = open(&start, schedule, turn);
+            with_picture(of_board(turns, said), &PROJECTOR)
         }
-        None => {
-            let mut turns = OPEN.take().expect("no board is open");
+        (Some(Caught::View(view)), _) => {
+            let view = schedule.map_or_else(|| view.clone(), |session| view.replay(session));
+            with_picture(of_view(view, turn, None), &live::PROJECTOR)
+        }
+        (None, Some(Open::Board(mut turns))) => {
             let said = match wanted(&request, turns.turn) {
                 Some(wanted) => turns.make(&wanted).err(),
                 None => request["search"].is_boolean().then(|| search(&mut turns)),
             };
-            (turns, said)
+            of_board(*turns, said)
         }
+        (None, Some(Open::View(view, turn))) => {
+            of_view(view, turn + 1, live::asked(&request).as_deref())
+        }
+        (None, None) => panic!("no board is open"),
     };
+    answer.to_string()
+}
+
+fn with_picture(mut answer: Value, projector: &Projector) -> Value {
+    answer["picture"] = json!(projector.element(&Value::Null, "") + projector.script());
+    answer
+}
+
+fn of_view(mut view: LiveView, turn: usize, asked: Option<&str>) -> Value {
+    let trouble = asked.and_then(|session| view.with_session(session).map(|new| view = new).err());
+    let mut answer = json!({ "verdict": "", "schedule": view.session(), "said": null });
+    answer["news"] = live::news(&view.film(), turn, asked, trouble.as_deref());
+    OPEN.set(Some(Open::View(view, turn)));
+    answer
+}
+
+fn of_board(turns: Turns, said: Option<String>) -> Value {
     let run = &turns.game.now.run;
-    let mut answer = json!({
+    let answer = json!({
         "news": turns.news,
         "verdict": verdict(run),
         "schedule": run.steps().join("\n"),
         "said": said,
     });
-    if request["open"].is_number() {
-        answer["picture"] = json!(PROJECTOR.element(&Value::Null, "") + PROJECTOR.script());
-    }
-    OPEN.set(Some(turns));
-    answer.to_string()
+    OPEN.set(Some(Open::Board(Box::new(turns))));
+    answer
 }
 
-fn open(program: fn(), schedule: Option<&str>, turn: usize) -> (Turns, Option<String>) {
+fn start_of(program: fn()) -> Caught {
     CAUGHT.set(Some(vec![]));
     program();
-    let start = CAUGHT.take().and_then(|mut all| all.pop()).expect("the cell opens no board");
-    let Some(schedule) = schedule else { return (Turns::new(&start, turn), None) };
+    CAUGHT.take().and_then(|mut all| all.pop()).expect("the cell opens no board")
+}
+
+fn open(start: &Replay, schedule: Option<&str>, turn: usize) -> (Turns, Option<String>) {
+    let Some(schedule) = schedule else { return (Turns::new(start, turn), None) };
     let run = start.prefix(0).then(schedule);
     let said = run.stopped().map(|why| format!("The run goes no further here: {why}."));
     (Turns::new(&run.prefix(run.steps().len()), turn), said)

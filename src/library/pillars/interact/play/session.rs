@@ -1,6 +1,7 @@
 //! A board in a notebook: a game with its widgets and its output.
 
 use super::board::Board;
+use super::open::{Close, keep};
 use super::turns::{Turns, wanted};
 use crate::cell;
 use crate::chart::figure::on_screen;
@@ -9,7 +10,6 @@ use crate::runs::record;
 use pillars_models::tools::actor::Replay;
 use serde_json::Value;
 use std::cell::RefCell;
-use std::collections::VecDeque;
 use std::rc::Rc;
 
 struct Session {
@@ -18,8 +18,6 @@ struct Session {
     output: Handle,
 }
 
-type Shared = Rc<RefCell<Session>>;
-
 pub fn open(start: &Replay) {
     // Run the reader's code before opening any widget, so that a panic ends the cell like any other panic.
     let (turns, first) = (Turns::new(start, 0), record(start));
@@ -27,10 +25,12 @@ pub fn open(start: &Replay) {
     display::display(board.whole.view("(run this cell to play the adversary)"));
     let (moves, output) = (board.moves.clone(), display::display(first));
     let session = Rc::new(RefCell::new(Session { turns, board, output }));
-    keep(&session);
+    let own = session.clone();
+    let close: Close = Rc::new(move || own.borrow().board.close());
+    keep(&close);
     moves.on_change(move |change, is_elsewhere| {
         session.borrow_mut().hears(change, is_elsewhere);
-        keep(&session);
+        keep(&close);
     });
 }
 
@@ -46,27 +46,5 @@ impl Session {
         {
             self.output.update(record);
         }
-    }
-}
-
-/// The most boards with open widgets. The kernel is not told when the output of a cell is replaced.
-const BOARDS: usize = 12;
-
-/// Notes that a board is in use, and closes the one that has been unused longest if there are too many.
-fn keep(session: &Shared) {
-    thread_local! {
-        static OPEN: RefCell<VecDeque<Shared>> = RefCell::default();
-    }
-    // The widgets of a cell that is replayed after a crash are closed already.
-    if display::runs_again() {
-        return;
-    }
-    let oldest = OPEN.with_borrow_mut(|open| {
-        open.retain(|other| !Rc::ptr_eq(other, session));
-        open.push_back(session.clone());
-        (open.len() > BOARDS).then(|| open.pop_front()).flatten()
-    });
-    if let Some(oldest) = oldest {
-        oldest.borrow().board.close();
     }
 }

@@ -1,0 +1,206 @@
+//! Results over time as charts.
+
+use super::{OverTime, Summary};
+use crate::chart::{Chart, Panels};
+use crate::display::{Bundle, Rich};
+use pillars_core::sorting::sort_numbers;
+
+use std::ops::Range;
+
+/// Fresh, stale, refused and unanswered. They differ in lightness too.
+pub const COLOURS: [(u8, u8, u8); 4] =
+    [(92, 190, 160), (248, 206, 84), (204, 68, 44), (96, 96, 108)];
+
+/// Indexes of a colour and of the patterns of lines. A group keeps its colour, and a quantity its pattern.
+const BLACK: usize = 6;
+const SOLID: usize = 0;
+const DASHED: usize = 1;
+const DOTTED: usize = 2;
+const THIN: usize = 3;
+
+/// The most groups of a figure.
+const MOST: usize = 10;
+
+impl OverTime {
+    /// The outcomes, the latency and the queues in one figure.
+    ///
+    /// # Panics
+    /// If `by_call` and `by_node` make more than 10 groups.
+    #[track_caller]
+    pub fn chart(&self, title: &str) -> Panels {
+        let groups = self.asked_groups();
+        assert!(
+            groups.len() <= MOST,
+            "OverTime::chart: a figure has room for {MOST} groups, but there are {}; choose some with `nodes` or `calls`, or use `table`",
+            groups.len()
+        );
+        let mut charts: Vec<Chart> = groups.iter().map(|it| it.outcome_chart(&it.name())).collect();
+        charts.push(self.latency_chart(""));
+        if !self.runs[0].occupancy.is_empty() {
+            charts.push(self.queue_chart(""));
+        }
+        Panels::new(title, charts).columns(groups.len().clamp(1, 2))
+    }
+
+    /// The requests a second in one run, as stacked areas by their outcomes. With retries, a line shows the attempts.
+    pub fn outcome_chart(&self, title: &str) -> Chart {
+        let (label, unit) = if self.is_in_ms {
+            ("requests a second", 1000.0)
+        } else {
+            ("jobs per unit of time", 1.0)
+        };
+        let weight =
+            |it: &Summary| unit / (it.during.end - it.during.start) / self.runs.len() as f64;
+        let chart = self.stacked(self.frame(title, label), &weight);
+        if !self.has_retries() {
+            return chart;
+        }
+        let name = if self.is_in_ms { "attempts" } else { "arrivals" };
+        curve(chart, name, &self.intervals(), &|it| Some(it.attempts as f64 * weight(it)))
+            .looking((BLACK, THIN))
+    }
+
+    /// The same as percentages of each interval's requests. An interval without requests stays empty.
+    pub fn share_chart(&self, title: &str) -> Chart {
+        self.stacked(self.frame(title, "requests (%)").y_limits(0.0, 119.0), &|it| {
+            100.0 / it.requests.max(1) as f64
+        })
+    }
+
+    /// The median latency, and the 99th percentile. If an interval has too few answers for that, the chart
+    /// shows the slowest answers. Of more than two groups it shows only the medians.
+    pub fn latency_chart(&self, title: &str) -> Chart {
+        let groups: Vec<_> =
+            self.asked_groups().iter().map(|it| (it.name(), it.intervals())).collect();
+        let has_enough = !self.counts_ends
+            && groups.iter().flat_map(|it| &it.1).all(|it| it.p99.is_some() || it.median.is_none());
+        let mut chart = self.frame(title, &self.timed("latency of answers"));
+        for (colour, (group, intervals)) in groups.iter().enumerate() {
+            let named = |name: &str| {
+                if group.is_empty() { name.to_owned() } else { format!("{name}, {group}") }
+            };
+            chart =
+                curve(chart, &named("median"), intervals, &|it| it.median).looking((colour, SOLID));
+            chart = match has_enough {
+                _ if groups.len() > 2 => chart,
+                true => curve(chart, &named("99th percentile"), intervals, &|it| it.p99)
+                    .looking((colour, DASHED)),
+                false => curve(chart, &named("slowest"), intervals, &|it| it.slowest)
+                    .looking((colour, DASHED)),
+            };
+        }
+        chart
+    }
+
+    /// The mean number of jobs that wait at the fullest node, or at each node after `by_node`.
+    ///
+    /// # Panics
+    /// If the nodes have no service times.
+    #[track_caller]
+    pub fn queue_chart(&self, title: &str) -> Chart {
+        assert!(
+            !self.runs[0].occupancy.is_empty(),
+            "OverTime::queue_chart: these results have no queues; give a scenario's nodes a `service` time"
+        );
+        let groups = Self { is_by_call: false, ..self.clone() }.groups();
+        groups.iter().enumerate().fold(
+            self.frame(title, "mean queue length"),
+            |chart, (colour, group)| {
+                let name = match self.selected().count() {
+                    1 => "queue".to_owned(),
+                    _ if self.is_by_node => format!("queue, {}", group.name()),
+                    _ => "queue of the fullest node".to_owned(),
+                };
+                curve(chart, &name, &group.intervals(), &|it| it.queue).looking((colour, DOTTED))
+            },
+        )
+    }
+
+    pub(crate) fn has_retries(&self) -> bool {
+        self.runs.iter().flat_map(|run| &run.attempts).any(|it| it.fate.is_none())
+    }
+
+    /// The periods with faults, which do not overlap. Each has the labels of all its faults.
+    pub(crate) fn shaded(&self) -> Vec<(Range<f64>, String)> {
+        let edges = self.faults.iter().flat_map(|(during, _)| [during.start, during.end]);
+        let mut edges: Vec<f64> =
+            edges.map(|time| time.clamp(self.during.start, self.during.end)).collect();
+        sort_numbers(&mut edges);
+        edges.dedup();
+
+        let mut periods: Vec<(Range<f64>, String)> = vec![];
+        for pair in edges.windows(2) {
+            let active = self.faults.iter().filter(|(during, _)| during.contains(&pair[0]));
+            let mut labels: Vec<&str> = active.map(|(_, label)| label.as_str()).collect();
+            labels.sort_unstable();
+            let counted = |alike: &[&str]| match alike.len() {
+                1 => alike[0].to_owned(),
+                count => format!("{} ({count})", alike[0]),
+            };
+            let label = labels.chunk_by(|a, b| a == b).map(counted).collect::<Vec<_>>().join(", ");
+            periods.extend((!labels.is_empty()).then_some((pair[0]..pair[1], label)));
+        }
+        periods
+    }
+
+    /// The groups that have requests.
+    fn asked_groups(&self) -> Vec<Self> {
+        let mut groups = self.groups();
+        groups.retain(|it| it.runs.iter().any(|run| it.requests(run).next().is_some()));
+        groups
+    }
+
+    fn frame(&self, title: &str, label: &str) -> Chart {
+        let chart = Chart::new(title)
+            .x(&self.timed("time"))
+            .x_limits(self.during.start, self.during.end)
+            .y(label)
+            .from_zero()
+            .with_headroom();
+        self.shaded()
+            .into_iter()
+            .fold(chart.doubted(Vec::from_iter(self.disagreement())), |chart, (during, label)| {
+                chart.period(during, &label)
+            })
+    }
+
+    fn stacked(&self, chart: Chart, weight: &dyn Fn(&Summary) -> f64) -> Chart {
+        let intervals = self.intervals();
+        self.outcome_names().into_iter().fold(chart, |chart, (at, name)| {
+            let height = |it: &Summary| (it.during.clone(), it.outcomes()[at] as f64 * weight(it));
+            chart.area(name, COLOURS[at], &intervals.iter().map(height).collect::<Vec<_>>())
+        })
+    }
+
+    /// What tells a group from the others.
+    fn name(&self) -> String {
+        let nodes = self.selected().filter(|_| self.is_by_node).map(|node| format!("node {node}"));
+        self.call
+            .iter()
+            .filter(|_| self.is_by_call)
+            .cloned()
+            .chain(nodes)
+            .collect::<Vec<_>>()
+            .join(" at ")
+    }
+}
+
+fn curve(
+    chart: Chart,
+    name: &str,
+    intervals: &[Summary],
+    value: &dyn Fn(&Summary) -> Option<f64>,
+) -> Chart {
+    let point =
+        |it: &Summary| (it.during.start.midpoint(it.during.end), value(it).unwrap_or(f64::NAN));
+    let (times, values): (Vec<f64>, Vec<f64>) = intervals.iter().map(point).unzip();
+    chart
+        .line(name, &times, &values)
+        .explaining_gaps("A latency curve has a gap where no request was answered.")
+}
+
+impl Rich for OverTime {
+    fn bundle(&self) -> Bundle {
+        self.chart("").bundle()
+    }
+}

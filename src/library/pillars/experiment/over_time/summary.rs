@@ -1,0 +1,110 @@
+//! The counts, latencies and queues of each interval.
+
+use super::OverTime;
+use pillars_core::sorting::sort_numbers;
+use pillars_core::traffic::{Fate, Level, Occupancy};
+use std::ops::Range;
+
+/// What was observed in a period, in all runs together. Latencies are those of the answered requests.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Summary {
+    /// The period.
+    pub during: Range<f64>,
+    /// The number of requests.
+    pub requests: usize,
+    /// The number of attempts, each counted for its own time and node.
+    pub attempts: usize,
+    /// The requests that were answered, except for stale reads.
+    pub fresh: usize,
+    /// The stale reads.
+    pub stale: usize,
+    /// The requests whose attempts were all refused.
+    pub refused: usize,
+    /// The others, of which an attempt has timed out.
+    pub unanswered: usize,
+    /// The mean latency.
+    pub mean: Option<f64>,
+    /// The median latency.
+    pub median: Option<f64>,
+    /// The 99th percentile, if there are at least 100 answers.
+    pub p99: Option<f64>,
+    /// The longest latency.
+    pub slowest: Option<f64>,
+    /// The mean number of jobs that wait, at the node that has the most.
+    pub queue: Option<f64>,
+    /// The share of the time for which the busiest node serves.
+    pub utilization: Option<f64>,
+}
+
+impl Summary {
+    pub(crate) fn outcomes(&self) -> [usize; 4] {
+        [self.fresh, self.stale, self.refused, self.unanswered]
+    }
+
+    fn set_latencies(&mut self, mut all: Vec<f64>) {
+        sort_numbers(&mut all);
+        self.mean = (!all.is_empty()).then(|| all.iter().sum::<f64>() / all.len() as f64);
+        self.median = all.get(all.len() / 2).copied();
+        self.p99 = (all.len() >= 100).then(|| all[(all.len() * 99).div_ceil(100) - 1]);
+        self.slowest = all.last().copied();
+    }
+}
+
+impl OverTime {
+    /// The whole period as one interval.
+    pub fn total(&self) -> Summary {
+        Self { step: self.during.end - self.during.start, ..self.clone() }.intervals().remove(0)
+    }
+
+    /// Each interval, in order. The last may be shorter than the others.
+    pub fn intervals(&self) -> Vec<Summary> {
+        self.smoothed(1)
+    }
+
+    /// The intervals, each with the latencies of the `window` intervals that end with it.
+    pub(crate) fn smoothed(&self, window: usize) -> Vec<Summary> {
+        let Range { start, end } = self.during;
+        // Rounding must not add an interval without width.
+        let count = (((end - start) / self.step - 1e-9).ceil() as usize).max(1);
+        let index = |time: f64| (((time - start) / self.step) as usize).min(count - 1);
+        let (mut all, mut latencies) = (vec![Summary::default(); count], vec![vec![]; count]);
+
+        for run in self.runs.iter() {
+            for attempt in self
+                .attempts(run)
+                .filter(|it| self.nodes[it.node] && self.during.contains(&it.sent))
+            {
+                all[index(attempt.sent)].attempts += 1;
+            }
+            for request in self.requests(run) {
+                let at = index(self.time_of(request));
+                all[at].requests += 1;
+                match request.fate {
+                    Some(Fate::Fresh) => all[at].fresh += 1,
+                    Some(Fate::Stale) => all[at].stale += 1,
+                    Some(Fate::Refused) => all[at].refused += 1,
+                    Some(Fate::Unanswered) | None => all[at].unanswered += 1,
+                }
+                latencies[at].extend(request.latency());
+            }
+        }
+
+        for (at, summary) in all.iter_mut().enumerate() {
+            summary.during =
+                start + at as f64 * self.step..end.min(start + (at + 1) as f64 * self.step);
+            summary.set_latencies(latencies[(at + 1).saturating_sub(window)..=at].concat());
+            summary.queue = self.highest(|it| &it.waiting, &summary.during);
+            summary.utilization = self.highest(|it| &it.busy, &summary.during);
+        }
+        all
+    }
+
+    /// The mean of a level over the runs, at the node where it is highest.
+    fn highest(&self, level: fn(&Occupancy) -> &Level, during: &Range<f64>) -> Option<f64> {
+        let sum = |node: usize| -> Option<f64> {
+            self.runs.iter().map(|run| Some(level(run.occupancy.get(node)?).mean(during))).sum()
+        };
+        Some(self.selected().filter_map(sum).reduce(f64::max)? / self.runs.len() as f64)
+    }
+}

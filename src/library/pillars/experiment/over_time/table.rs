@@ -1,0 +1,70 @@
+//! Results over time as a table.
+
+use super::{OverTime, Summary};
+use crate::table::Table;
+use std::sync::Arc;
+
+impl OverTime {
+    /// A row for each interval, or for each kind of call and node in it. The columns are `time`, at which
+    /// the interval begins, `call` and `node` if they were asked for, and the fields of [`Summary`].
+    /// `queue` and `utilization` are there only if the nodes have service times.
+    pub fn table(&self) -> Table {
+        let groups = self.groups();
+        let mut rows: Vec<(&Self, Summary)> = vec![];
+        for group in &groups {
+            rows.extend(group.intervals().into_iter().map(|summary| (group, summary)));
+        }
+        rows.sort_by(|a, b| a.1.during.start.total_cmp(&b.1.during.start));
+        let counts =
+            |of: &dyn Fn(&Summary) -> usize| Vec::from_iter(rows.iter().map(|row| of(&row.1)));
+        let numbers = |of: fn(&Summary) -> Option<f64>| {
+            Arc::new(Vec::from_iter(rows.iter().map(|row| of(&row.1))))
+        };
+
+        let runs = match self.runs.len() {
+            1 => "one run".to_owned(),
+            runs => format!("{runs} runs together"),
+        };
+        let caption = format!(
+            "The requests of {runs}, and the {} of the answered ones",
+            self.timed("latency")
+        );
+        let mut table = Table::new(&caption)
+            .noted(self.disagreement().as_slice())
+            .with("time", numbers(|it| Some(it.during.start)));
+        if self.is_by_call {
+            table = table.texts(
+                "call",
+                &Vec::from_iter(rows.iter().map(|row| row.0.call.as_deref().unwrap_or_default())),
+            );
+        }
+        if self.is_by_node {
+            table =
+                table.counts("node", &Vec::from_iter(rows.iter().flat_map(|row| row.0.selected())));
+        }
+
+        table = table
+            .counts("requests", &counts(&|it| it.requests))
+            .counts("attempts", &counts(&|it| it.attempts));
+        for (at, name) in self.outcome_names() {
+            table = table.counts(name, &counts(&|it| it.outcomes()[at]));
+        }
+        table = table
+            .with("mean", numbers(|it| it.mean))
+            .with("median", numbers(|it| it.median))
+            .with("p99", numbers(|it| it.p99))
+            .with("slowest", numbers(|it| it.slowest));
+        if self.runs[0].occupancy.is_empty() {
+            return table;
+        }
+        table
+            .with("queue", numbers(|it| it.queue))
+            .with("utilization", numbers(|it| it.utilization))
+    }
+}
+
+impl From<OverTime> for Table {
+    fn from(results: OverTime) -> Self {
+        results.table()
+    }
+}

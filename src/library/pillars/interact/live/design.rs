@@ -1,0 +1,141 @@
+//! One design in a live view, and its run under the reader's interventions.
+
+use super::script::{Action, Intervention};
+use crate::experiment::OverTime;
+use crate::tools::cluster::Scenario;
+use crate::tools::consistency::Verdict;
+use crate::work::Queue;
+use pillars_core::tempo::Tempo;
+use pillars_core::traffic::Traffic;
+use std::sync::Arc;
+
+/// The most frames of a run.
+const FRAMES: f64 = 300.0;
+
+/// The verdict on a history, and the operation that has no place in it, if one is known.
+pub type Judged = (Verdict, Option<String>);
+
+/// Simulates a scenario, and checks its history.
+pub type Simulate = Arc<dyn Fn(&Scenario) -> (Traffic, Judged) + Send + Sync>;
+
+#[derive(Clone)]
+pub struct Design {
+    pub name: String,
+    pub model: Model,
+}
+
+#[derive(Clone)]
+pub enum Model {
+    Cluster { scenario: Box<Scenario>, nodes: Vec<String>, simulate: Simulate },
+    Queue { queue: Box<Queue>, until: f64, seed: u64 },
+}
+
+impl Model {
+    pub fn until(&self) -> f64 {
+        match self {
+            Self::Cluster { scenario, .. } => scenario.extent().1,
+            Self::Queue { until, .. } => *until,
+        }
+    }
+
+    /// The time between two frames, which is 1, 2 or 5 times a power of ten.
+    pub fn frame(&self) -> f64 {
+        let least = self.until() / FRAMES;
+        let power = 10_f64.powi(least.log10().floor() as i32);
+        power * [1.0, 2.0, 5.0].into_iter().find(|digit| digit * power >= least).unwrap_or(10.0)
+    }
+
+    /// The names of a cluster's nodes.
+    pub fn nodes(&self) -> &[String] {
+        if let Self::Cluster { nodes, .. } = self { nodes } else { &[] }
+    }
+
+    /// What keeps two models from getting the same requests and faults.
+    pub fn difference(&self, other: &Self) -> Option<&'static str> {
+        match (self, other) {
+            (Self::Cluster { scenario: a, .. }, Self::Cluster { scenario: b, .. }) => {
+                a.difference(b)
+            }
+            (
+                Self::Queue { queue: a, seed: ours, .. },
+                Self::Queue { queue: b, seed: theirs, .. },
+            ) => {
+                let are_alike =
+                    a.has_arrivals_of(b) && ours == theirs && self.until() == other.until();
+                (!are_alike).then_some("arrivals, end and seed")
+            }
+            _ => Some("kind of model"),
+        }
+    }
+
+    pub fn check(&self, intervention: &Intervention) -> Result<(), String> {
+        let (count, named) = (self.nodes().len(), intervention.action.nodes());
+        let why = match intervention.action {
+            _ if !(0.0..self.until()).contains(&intervention.at) => {
+                format!("lies outside the run; choose a time from 0 to below {}", self.until())
+            }
+            Action::Load(_) => return Ok(()),
+            Action::Servers(_) if count == 0 => return Ok(()),
+            Action::Servers(_) => "needs a queue; in a cluster, change the `load`".to_owned(),
+            _ if count == 0 => {
+                "needs a cluster; in a queue, change the `load` or the `servers`".to_owned()
+            }
+            _ if named.iter().any(|node| *node >= count) => {
+                format!("names a node that does not exist; choose from 0 to {}", count - 1)
+            }
+            Action::Cut(_) | Action::Deafen(_) if (0..count).all(|node| named.contains(&node)) => {
+                "cuts no link; leave some nodes on the other side".to_owned()
+            }
+            _ => return Ok(()),
+        };
+        Err(format!("`{intervention}` {why}"))
+    }
+
+    /// The run in intervals of this length, and the verdict on a cluster's history.
+    pub fn run(&self, script: &[Intervention], step: f64) -> (OverTime, Option<Judged>) {
+        let (traffic, verdict) = match self {
+            Self::Cluster { scenario, simulate, .. } => {
+                let (traffic, verdict) =
+                    simulate(&disturbed(scenario, script).filmed(self.frame()));
+                (traffic, Some(verdict))
+            }
+            Self::Queue { queue, until, seed } => {
+                let (mut tempo, mut shifts) = (Tempo::default(), vec![]);
+                for Intervention { at, action } in script {
+                    match action {
+                        Action::Load(factor) => tempo.set(*at, *factor),
+                        Action::Servers(count) => shifts.push((*at, *count)),
+                        _ => {}
+                    }
+                }
+                (queue.disturbed(*until, self.frame(), *seed, &tempo, &shifts), None)
+            }
+        };
+
+        let mut results = OverTime::of(vec![traffic], 0.0, step);
+        (results.counts_ends, results.is_in_ms) = (true, verdict.is_some());
+        (results, verdict)
+    }
+}
+
+/// The scenario with the interventions. A fault lasts until it is healed, or the clients stop.
+pub fn disturbed(scenario: &Scenario, script: &[Intervention]) -> Scenario {
+    let (count, until) = scenario.extent();
+    script.iter().fold(scenario.clone(), |scenario, Intervention { at, action }| {
+        let (named, others): (Vec<usize>, Vec<usize>) =
+            (0..count).partition(|node| action.nodes().contains(node));
+        match action {
+            Action::Crash(_) => named.iter().fold(scenario, |it, node| it.crash(*node, *at..until)),
+            Action::Slow(_, by) => {
+                named.iter().fold(scenario, |it, node| it.slowed(*node, *by, *at))
+            }
+            Action::Cut(_) => scenario.partition(&[&named, &others], *at..until),
+            Action::Deafen(_) => scenario.one_way(&others, &named, *at..until),
+            Action::Heal(_) => {
+                scenario.healed(if named.is_empty() { &others } else { &named }, *at)
+            }
+            Action::Load(factor) => scenario.load_from(*at, *factor),
+            Action::Servers(_) => scenario,
+        }
+    })
+}

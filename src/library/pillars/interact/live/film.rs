@@ -1,0 +1,177 @@
+//! The film of a session, and the still that print gets.
+
+use super::design::{Design, Judged};
+use super::script::Intervention;
+use crate::chart::Panels;
+use crate::display::motion::Projector;
+use crate::display::{Bundle, Rich as _};
+use crate::experiment::over_time::{COLOURS, OverTime, Summary};
+use crate::text::{content, cut};
+use crate::tools::consistency::Verdict;
+use pillars_core::doubt::{Doubt, with_doubts};
+use pillars_core::sim::replicate::in_parallel;
+use pillars_core::traffic::{Attempt, Fate, Frame, Traffic};
+use serde_json::{Value, json};
+
+pub static PROJECTOR: Projector = Projector::new(
+    "live",
+    &[
+        include_str!("../../chart/stepper/screen/nodes.js"),
+        include_str!("screen/film.js"),
+        include_str!("screen/cluster.js"),
+        include_str!("screen/queue.js"),
+        include_str!("screen/plot.js"),
+        include_str!("screen/scene.js"),
+        include_str!("screen/desk.js"),
+    ],
+    concat!(
+        include_str!("../../chart/stepper/screen/stepper.css"),
+        include_str!("screen/live.css")
+    ),
+);
+
+/// The frames over which the charts average.
+const WINDOW: usize = 5;
+/// The most characters of a node's label.
+const LABEL: usize = 48;
+
+pub struct Film {
+    lanes: Vec<Lane>,
+    script: Vec<String>,
+    doubts: Vec<Doubt>,
+}
+
+struct Lane {
+    design: Design,
+    results: OverTime,
+    /// Each holds from its time on.
+    verdicts: Vec<(f64, String)>,
+}
+
+impl Film {
+    pub fn of(designs: &[Design], script: &[Intervention]) -> Self {
+        let lane = |at: usize| {
+            let design = designs[at].clone();
+            let (results, verdict) = design.model.run(script, design.model.frame());
+            let verdicts = verdict.map_or(vec![], |it| verdicts(results.first_run(), &it));
+            Lane { design, results, verdicts }
+        };
+        let (lanes, doubts) = with_doubts(|| in_parallel(designs.len(), lane));
+        Self { lanes, script: script.iter().map(ToString::to_string).collect(), doubts }
+    }
+
+    /// The form that screen/film.js describes.
+    pub fn json(&self) -> Value {
+        let model = &self.lanes[0].design.model;
+        let mut film = json!({
+            "frame": model.frame(),
+            "last": (model.until() / model.frame()) as usize,
+            "window": WINDOW,
+            "script": self.script,
+            "notes": Value::from_iter(self.doubts.iter().map(ToString::to_string)),
+        });
+        film["lanes"] = self.lanes.iter().map(Lane::json).collect();
+        film
+    }
+
+    /// The recorded run, which plays without a kernel.
+    pub fn bundle(&self) -> Bundle {
+        let coarse =
+            || self.lanes.iter().map(|lane| (lane.results.coarser(WINDOW), &lane.design.name));
+        let mut charts: Vec<_> = coarse().map(|(it, name)| it.outcome_chart(name)).collect();
+        charts.extend(coarse().map(|(it, _)| it.latency_chart("")));
+        let still = Panels::new("", charts).columns(self.lanes.len()).bundle();
+
+        let [mut text, mut html] =
+            ["text/plain", "text/html"].map(|it| still.text(it).unwrap_or_default().to_owned());
+        for lane in &self.lanes {
+            if let Some((_, verdict)) = lane.verdicts.last() {
+                let line = format!("{}: {verdict}", lane.design.name);
+                text += &format!("\n{line}");
+                html += &format!("<div>{}</div>", content(&line));
+            }
+        }
+        PROJECTOR.bundle(
+            &self.json(),
+            still.with("text/plain", text).with("text/html", html).doubted(&self.doubts),
+        )
+    }
+}
+
+impl Lane {
+    fn json(&self) -> Value {
+        let intervals = self.results.smoothed(WINDOW);
+        // A curve has a value for each frame, which is that of the interval before it.
+        let curve = |of: &dyn Fn(&Summary) -> Value| -> Value {
+            [&Summary::default()].into_iter().chain(&intervals).map(of).collect()
+        };
+        let outcome = |(at, name): (usize, &str)| {
+            let colour = format!("rgb({} {} {})", COLOURS[at].0, COLOURS[at].1, COLOURS[at].2);
+            json!({ "name": name, "colour": colour, "values": curve(&|it| it.outcomes()[at].into()) })
+        };
+        let fault = |(during, label): (std::ops::Range<f64>, String)| {
+            json!([during.start, during.end, label])
+        };
+
+        let mut lane = json!({
+            "name": self.design.name,
+            "nodes": self.design.model.nodes(),
+            "verdicts": self.verdicts,
+            "attempts": self.results.has_retries().then(|| curve(&|it| it.attempts.into())),
+            "median": curve(&|it| rounded(it.median)),
+            "slowest": curve(&|it| rounded(it.slowest)),
+        });
+        lane["outcomes"] = self.results.outcome_names().into_iter().map(outcome).collect();
+        lane["faults"] = self.results.shaded().into_iter().map(fault).collect();
+        lane["frames"] = self.results.first_run().frames.iter().map(frame).collect();
+        lane
+    }
+}
+
+fn frame(frame: &Frame) -> Value {
+    json!({
+        "labels": Vec::from_iter(frame.labels.iter().map(|label| cut(label, LABEL))),
+        "conditions": frame.conditions,
+        "present": frame.present,
+        "messages": frame.messages,
+        "cut": frame.cut,
+        "load": frame.load,
+        "servers": frame.servers,
+    })
+}
+
+/// To three significant digits.
+fn rounded(number: Option<f64>) -> Value {
+    number.and_then(|it| format!("{it:.2e}").parse::<f64>().ok()).into()
+}
+
+/// What is known about the history as time goes on.
+fn verdicts(run: &Traffic, (verdict, culprit): &Judged) -> Vec<(f64, String)> {
+    let first = |is: fn(&&Attempt) -> bool| {
+        run.attempts.iter().filter(is).map(|it| it.ended).reduce(f64::min)
+    };
+    let (violated, is_decided) = match verdict {
+        Verdict::Linearizable { .. } => (None, true),
+        Verdict::Violation(it) => (Some(it.at), it.shortest),
+        Verdict::Unknown { .. } => (None, false),
+    };
+    // A stale read is a violation, whether or not the checker has come so far.
+    let violated =
+        violated.into_iter().chain(first(|it| it.fate == Some(Fate::Stale))).reduce(f64::min);
+    let so_far = match is_decided {
+        true => "✓ Linearizable so far.",
+        false => "? Too many operations overlap to check linearizability.",
+    };
+
+    let culprit = culprit.as_ref().map_or(String::new(), |it| format!(": {it}"));
+    let mut all = vec![(0.0, "? No request has been answered.".to_owned())];
+    all.extend(first(|it| it.latency().is_some()).map(|at| (at, so_far.to_owned())));
+    all.extend(violated.map(|at| (at, format!("✗ Not linearizable since {at:.0} ms{culprit}."))));
+    all.extend(
+        run.broken
+            .iter()
+            .map(|(at, name)| (*at, format!("✗ The run breaks “{name}” at {at:.0} ms, and ends."))),
+    );
+    all.retain(|(at, _)| *at <= run.until);
+    all
+}

@@ -1,0 +1,74 @@
+// The film of a live view, as film.rs writes it. A curve has a value for each frame.
+
+/**
+ * @typedef {object} Film
+ * @property {number} frame the time between two frames
+ * @property {number} last the number of the last frame
+ * @property {number} window the frames over which the charts average
+ * @property {string[]} script the interventions
+ * @property {string[]} notes
+ * @property {Lane[]} lanes
+ *
+ * @typedef {object} Lane the run of one design
+ * @property {string} name
+ * @property {string[]} nodes a queue has none
+ * @property {Frame[]} frames fewer than the film's, if a broken invariant has ended the run
+ * @property {{name: string, colour: string, values: number[]}[]} outcomes
+ * @property {number[] | null} attempts if there are retries
+ * @property {(number | null)[]} median
+ * @property {(number | null)[]} slowest
+ * @property {[number, number, string][]} faults from, to, and a label
+ * @property {[number, string][]} verdicts each with the time from which it holds
+ *
+ * @typedef {object} Frame
+ * @property {string[]} labels
+ * @property {string[]} conditions
+ * @property {number[]} present the jobs at each node, if nodes have queues
+ * @property {number[]} messages since the last frame, indexed by from * nodes + to
+ * @property {number[]} cut the indexes of the links that are cut
+ * @property {number} load as a multiple of the usual one
+ * @property {number | null} servers of a queue
+ */
+
+const NUMBERS = new Intl.NumberFormat("en", { maximumSignificantDigits: 6 });
+
+/** @param {number} value */
+export const written = (value) => NUMBERS.format(value);
+
+/** @param {number[]} values */
+export const sum = (values) => values.reduce((all, value) => all + value, 0);
+
+/** @param {Film} film */
+export const isQueue = (film) => film.lanes[0].nodes.length === 0;
+
+/** @type {(lane: Lane, step: number) => Frame | undefined} */
+export const frameAt = (lane, step) => lane.frames[step] ?? lane.frames.at(-1);
+
+/** @type {(film: Film, step: number) => number} */
+export const timeAt = (film, step) => Number((step * film.frame).toPrecision(12));
+
+/** @type {(film: Film, time: number) => string} */
+export const clock = (film, time) => (isQueue(film) ? written(time) : `${written(time / 1000)} s`);
+
+/**
+ * The time and the action of an intervention.
+ * @param {string} line
+ * @returns {[number, string]}
+ */
+export function parsed(line) {
+  const [time, action] = line.slice("at ".length).split(": ");
+  return [Number(time), action];
+}
+
+/**
+ * Turns the counts of each frame into a rate over the window that ends with it.
+ * @param {Film} film
+ * @param {number[]} counts
+ */
+export function rates(film, counts) {
+  const duration = film.frame / (isQueue(film) ? 1 : 1000);
+  return counts.map((_, step) => {
+    const recent = counts.slice(Math.max(1, step + 1 - film.window), Math.max(1, step) + 1);
+    return sum(recent) / recent.length / duration;
+  });
+}

@@ -1,0 +1,80 @@
+// A chart beneath the picture. It is drawn up to the present, and its scale does not give the future away.
+import { html, set, svg } from "../../../display/motion/elements.js";
+import { clock, written } from "./film.js";
+
+/** @typedef {{name: string, colour: string, values: (number | null)[], isArea?: boolean}} Curve */
+
+// The margins of a plot, in pixels.
+const [BESIDE, ABOVE, BELOW] = [44, 15, 17];
+
+/**
+ * The least number from this one on that is one of these times a power of ten.
+ * @param {number} value
+ * @param {number[]} digits
+ */
+function roundUp(value, digits) {
+  const power = 10 ** Math.floor(Math.log10(value || 1));
+  return power * (digits.find((digit) => digit * power >= value) ?? 10);
+}
+
+export class Plot {
+  /**
+   * @param {string} title
+   * @param {Curve[]} curves the areas are stacked, in this order
+   * @param {number} height
+   */
+  constructor(title, curves, height) {
+    this.height = height;
+    /** @type {(number | null)[]} */
+    let floor = [];
+    this.curves = curves.map((curve) => {
+      if (curve.isArea) floor = curve.values.map((value, step) => (value ?? 0) + (floor[step] ?? 0));
+      return curve.isArea ? { ...curve, values: floor } : curve;
+    });
+    const keys = curves.filter((it) => it.name).map((it) => html("span", {}, html("i", { class: it.isArea && "area", style: `background:${it.colour}` }), it.name));
+    this.drawing = svg("svg", { role: "img", "aria-label": `${title}, over time` });
+    this.element = html("div", { class: "plot" }, html("div", { class: "keys" }, html("b", {}, title), ...keys), this.drawing);
+  }
+
+  /** @param {number} step */
+  highest(step) {
+    return Math.max(0, ...this.curves.flatMap((curve) => curve.values.slice(0, step + 1).map(Number)));
+  }
+
+  /**
+   * @param {import("./film.js").Film} film
+   * @param {import("./film.js").Lane} lane
+   * @param {{step: number, width: number, highest: number, isFirst: boolean, isLast: boolean}} view
+   */
+  draw(film, lane, { step, width, highest, isFirst, isLast }) {
+    const [top, end, above] = [roundUp(highest, [1, 1.5, 2, 3, 4, 6, 8]), film.last * film.frame, isFirst ? ABOVE : 6];
+    const x = (/** @type {number} */ time) => BESIDE + ((width - BESIDE - 18) * time) / end;
+    const y = (/** @type {number} */ value) => above + this.height * (1 - value / top);
+    const parts = [];
+
+    for (const [from, to, label] of lane.faults.filter(([from]) => from <= step * film.frame)) {
+      const wide = Math.max(1, x(Math.min(to, step * film.frame)) - x(from) - 1);
+      parts.push(svg("rect", { class: "fault", x: x(from), width: wide, height: y(0) }, svg("title", {}, label)));
+      const next = lane.faults.find(([later]) => later > from)?.[0] ?? end;
+      if (isFirst && x(next) - x(from) > 5.5 * label.length) parts.push(svg("text", { x: x(from) + 2, y: 7 }, label));
+    }
+    for (const value of [0, top / 2, top]) {
+      parts.push(svg("path", { class: "link", d: `M${x(0)} ${y(value)}H${x(end)}` }));
+      parts.push(svg("text", { x: BESIDE - 5, y: y(value), "text-anchor": "end" }, written(value)));
+    }
+    for (let time = 0; isLast && time <= end; time += roundUp((80 * end) / width, [1, 2, 5])) {
+      parts.push(svg("text", { x: x(time), y: y(0) + 10, "text-anchor": "middle" }, clock(film, time)));
+    }
+
+    // Each area reaches down to the axis, so the highest comes first.
+    const areas = this.curves.filter((it) => it.isArea).reverse();
+    for (const { values, colour, isArea } of [...areas, ...this.curves.filter((it) => !it.isArea)]) {
+      const points = values.slice(0, step + 1).map((value, at) => {
+        return value === null ? "" : `${(values[at - 1] ?? null) === null ? "M" : "L"}${x(at * film.frame)} ${y(value)}`;
+      });
+      const look = isArea ? { fill: colour, "shape-rendering": "crispEdges" } : { class: "curve", stroke: colour };
+      parts.push(svg("path", { d: points.join("") + (isArea ? `V${y(0)}H${x(0)}Z` : ""), ...look }));
+    }
+    set(this.drawing, { width, height: y(0) + (isLast ? BELOW : 6) }).replaceChildren(...parts);
+  }
+}

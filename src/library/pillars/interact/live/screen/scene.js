@@ -1,0 +1,111 @@
+// The whole picture of a live view: for each design its verdict, its stage and its charts, on shared scales.
+import { NARROW } from "../../../display/motion/controls.js";
+import { clamp, html, set } from "../../../display/motion/elements.js";
+import { ClusterStage } from "./cluster.js";
+import { clock, isQueue, parsed, rates, sum, timeAt, written } from "./film.js";
+import { Plot } from "./plot.js";
+import { QueueStage } from "./queue.js";
+
+/** @typedef {import("./film.js").Film} Film */
+/** @typedef {{chosen: Set<number>, choose: (node: number) => void, follow: (step: number) => void}} Reader */
+
+// The distance between two designs, in pixels.
+const LANES_APART = 24;
+
+/**
+ * @param {Film} film
+ * @param {import("./film.js").Lane} lane
+ */
+function plotsOf(film, lane) {
+  const titles = isQueue(film)
+    ? ["Jobs per unit of time", "Response time", "Jobs present"]
+    : ["Requests a second", "Latency of answers (ms)", "Jobs at the fullest node"];
+  const outcomes = lane.outcomes.map((it) => ({ ...it, values: rates(film, it.values), isArea: true }));
+  const name = isQueue(film) ? "arrivals" : "attempts";
+  if (lane.attempts) outcomes.push({ name, colour: "currentColor", values: rates(film, lane.attempts), isArea: false });
+  const latencies = [
+    { name: "median", colour: "var(--accent)", values: lane.median },
+    { name: "slowest", colour: "#cc79a7", values: lane.slowest },
+  ];
+  const jobs = { name: "", colour: "var(--accent)", values: lane.frames.map((frame) => Math.max(0, ...frame.present)) };
+
+  const plots = [new Plot(titles[0], outcomes, 84), new Plot(titles[1], latencies, 48)];
+  return film.lanes.some((it) => it.frames[0]?.present.length) ? [...plots, new Plot(titles[2], [jobs], 48)] : plots;
+}
+
+export class LiveScene {
+  title = "";
+  step = -1;
+  width = 0;
+
+  /**
+   * @param {Film} film
+   * @param {Reader} [reader] who can intervene
+   */
+  constructor(film, reader) {
+    this.film = film;
+    this.reader = reader;
+    this.last = film.last;
+    this.lanes = film.lanes.map((lane) => {
+      const stage = isQueue(film) ? new QueueStage(lane) : new ClusterStage(lane, reader && ((node) => reader.choose(node)));
+      const [plots, verdict, tally] = [plotsOf(film, lane), html("div", { class: "verdict" }), html("div", { class: "note tally" })];
+      const head = html("div", {}, html("div", { class: "title" }, lane.name), verdict);
+      const parts = [head, stage.element, ...plots.map((plot) => plot.element), tally];
+      const element = html("div", { class: "design", role: "group", "aria-label": lane.name, style: `grid-row:span ${parts.length}` }, ...parts);
+      return { lane, stage, plots, verdict, tally, element };
+    });
+    this.columns = html("div", { class: "designs" }, ...this.lanes.map((it) => it.element));
+    const span = clock(film, timeAt(film, film.window)) + (isQueue(film) ? " units of time" : "");
+    const notes = [`One run. Rates and times are those of the requests that ended in the last ${span}.`, ...film.notes];
+    this.element = html("div", {}, this.columns, ...notes.map((note) => html("div", { class: "note soft" }, note)));
+  }
+
+  // A run of 20 to 60 s plays in real time.
+  seconds() {
+    return clamp(this.film.frame / 1000, 0.1, 0.2);
+  }
+
+  /** @param {number} step */
+  place(step) {
+    return `${clock(this.film, timeAt(this.film, step))} of ${clock(this.film, timeAt(this.film, this.last))}`;
+  }
+
+  /** @param {number} step */
+  sentence(step) {
+    if (!this.reader) {
+      const told = this.film.script.map(parsed).map(([time, action]) => ` At ${clock(this.film, time)}: ${action}.`);
+      return `A recorded run.${told.join("")}`;
+    }
+    if (step === this.last) return "The run has ended. Go back to any moment to change it.";
+    return isQueue(this.film) ? "Change the load or the servers at any moment." : "Choose nodes in the picture, then what happens to them.";
+  }
+
+  /** @param {number} width */
+  layout(width) {
+    const columns = width < NARROW ? 1 : this.lanes.length;
+    this.width = (width - LANES_APART * (columns - 1)) / columns;
+    this.columns.style.gridTemplateColumns = `repeat(${columns}, minmax(0, 1fr))`;
+    this.lanes.forEach(({ stage }) => stage.layout(this.width));
+    this.step = -1;
+  }
+
+  /** @param {number} position */
+  draw(position) {
+    const [step, { film, width }] = [Math.floor(position), this];
+    this.lanes.forEach(({ stage }) => stage.draw(position, this.reader?.chosen ?? new Set()));
+    if (step === this.step) return;
+    this.step = step;
+    this.reader?.follow(step);
+
+    for (const { lane, plots, verdict, tally } of this.lanes) {
+      const said = lane.verdicts.findLast(([from]) => from <= timeAt(film, step))?.[1] ?? "";
+      set(verdict, { "data-sign": said[0] }).textContent = said;
+      const counts = lane.outcomes.map(({ name, values }) => `${written(sum(values.slice(0, step + 1)))} ${name}`);
+      tally.textContent = `So far: ${counts.join(", ")}`;
+      plots.forEach((plot, at) => {
+        const highest = Math.max(...this.lanes.map((other) => other.plots[at].highest(step)));
+        plot.draw(film, lane, { step, width, highest, isFirst: at === 0, isLast: at === plots.length - 1 });
+      });
+    }
+  }
+}

@@ -1,0 +1,134 @@
+"""A live view in JupyterLab and on nbconvert's page."""
+
+import json
+import re
+
+import nbformat
+import pytest
+from nbconvert import HTMLExporter
+from nbformat.v4 import new_code_cell, new_notebook
+from playwright.sync_api import expect
+from test_browser import Lab
+
+pytestmark = pytest.mark.run
+
+BAIT = "<img src=x onerror=alert(1)>"
+STORES = f"""let busy = Scenario::nodes(5).arrivals(Arrivals::poisson(0.1)).service(Distribution::exponential(0.5));
+let busy = busy.until(20_000.0);
+let raft = |node| Raft::new(node).led_by(0);
+let experiment = LiveView::of_replicas("Raft", raft, &busy)
+    .beside(&LiveView::of_replicas("{BAIT}", LastWriterWins::new, &busy));
+experiment.play();"""
+SAME_HISTORY = """
+let written = busy.clone().crash(0, 2000.0..4000.0).partition(&[&[1, 2], &[0, 3, 4]], 6000.0..20_000.0);
+let history = written.load_from(8000.0, 1.1).run(raft, 0).history;
+claim("The history is the same.", session.scenarios()[0].run(raft, 0).history == history);"""
+QUEUE = 'let experiment = LiveView::of_queue("Shop", &Queue::mm1(1.2, 1.0), 200.0, 1); experiment.play();'
+# Counts what scripts schedule in half a second, and the frames that the view draws.
+WORK = """async picture => {
+  const pause = () => new Promise(done => setTimeout(done, 500));
+  await pause();
+  let count = 0;
+  const request = window.requestAnimationFrame;
+  window.requestAnimationFrame = it => ((count += String(it).includes("advance")), request(it));
+  new MutationObserver(() => count++).observe(picture, {subtree: true, attributes: true});
+  await pause();
+  window.requestAnimationFrame = request;
+  return count;
+}"""
+
+
+class LiveViews(Lab):
+    def start(self, name, code):
+        kernel = {"kernelspec": {"name": "pillars", "display_name": "Rust (Pillars)"}}
+        cells = [new_code_cell(it) for it in (code, "", "//\n" * 150)]
+        nbformat.write(new_notebook(cells=cells, metadata=kernel), self.folder / "files" / name)
+        self.open(name)
+        self.page.on("dialog", lambda _: self.fail("a name has run as a script"))
+        self.cells.first.locator(".cm-content").press("Control+Enter")
+        self.view = self.cells.first.locator(".pillars-play-board .picture")
+        expect(self.view).to_have_attribute("data-turn", "0")
+
+    def button(self, name):
+        return self.view.get_by_role("button", name=name, exact=True)
+
+    def go(self, frame):
+        self.view.get_by_role("slider").fill(str(frame))
+
+    def after(self, action):
+        turn = int(self.view.get_attribute("data-turn"))
+        action()
+        expect(self.view).to_have_attribute("data-turn", str(turn + 1))
+
+    def film(self, cell=0):
+        return json.loads(self.cells.nth(cell).locator("[data-news]").get_attribute("data-news"))["film"]
+
+    def test_a_run_is_disturbed_by_mouse_and_keyboard_and_its_cell_repeats_it(self):
+        self.start("stores.ipynb", STORES)
+        calm, cards, keys = self.film(), self.view.locator(".card"), self.page.keyboard
+        self.go(20)
+        cards.first.click()
+        self.after(self.button("Crash").click)
+        expect(cards.filter(has_text="down")).to_have_count(2)
+
+        keys.press("PageDown")
+        self.after(lambda: self.button("Heal all").press("Enter"))
+        keys.press("PageDown")
+        cards.first.focus()
+        for key in ("Tab", "Enter", "Tab", "Space"):
+            keys.press(key)
+        self.after(lambda: self.button("Cut off").press("Space"))
+        keys.press("PageDown")
+        self.after(lambda: self.view.get_by_label("Load").press("ArrowDown"))
+
+        self.go(130)
+        expect(self.view.locator(".verdict")).to_contain_text(["✓ Linearizable", "✗ Not linearizable"])
+        expect(self.view).to_contain_text(BAIT)
+        before, after = (film["lanes"][0]["frames"] for film in (calm, self.film()))
+        self.assertEqual(before[:20], after[:20])
+        self.assertNotEqual(before[30], after[30])
+
+        self.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+        self.button("Copy as a cell").click()
+        expect(self.view).to_contain_text("Copied")
+        editor = self.cells.nth(1).locator(".cm-content")
+        editor.fill(self.page.evaluate("navigator.clipboard.readText()") + SAME_HISTORY)
+        editor.press("Control+Enter")
+        expect(self.cells.nth(1).locator(".jp-OutputArea")).to_contain_text(re.compile("✓.*The history is the same"))
+        self.assertEqual(self.film(1), self.film())
+
+    def test_a_refused_intervention_changes_nothing_and_the_run_goes_on(self):
+        self.start("refused.ipynb", STORES)
+        self.go(10)
+        for node in range(5):
+            self.view.locator(".card").nth(node).click()
+        self.view.get_by_label("Speed").select_option("0.25")
+        self.button("Play").click()
+        self.after(self.button("Cut off").click)
+        expect(self.view.get_by_role("status")).to_contain_text("cuts no link")
+        expect(self.button("Pause")).to_be_visible()
+        self.assertEqual(self.film()["script"], [])
+
+        self.assertGreater(self.view.evaluate(WORK), 0)
+        self.cells.last.evaluate("it => it.scrollIntoView({block: 'end'})")
+        self.page.wait_for_function("it => !it.getRootNode().host.controls.isVisible", arg=self.view.element_handle())
+        self.assertEqual(self.view.evaluate(WORK), 0)
+
+    def test_a_queue_gets_servers_and_its_saved_session_plays_without_a_kernel(self):
+        self.start("queue.ipynb", QUEUE)
+        calm = self.film()
+        self.go(100)
+        self.after(lambda: self.view.get_by_label("Servers", exact=True).select_option("2"))
+        self.after(self.button("Remove 100: servers 2").click)
+        self.assertEqual(self.film(), calm)
+        self.after(lambda: self.view.get_by_label("Servers", exact=True).select_option("9"))
+        expect(self.cells.first.locator(".pillars-play-record .sentence")).to_contain_text("servers 9")
+
+        with self.page.expect_response(lambda it: it.request.method == "PUT" and "queue.ipynb" in it.url):
+            self.choose("File", "Save Notebook")
+        html, _ = HTMLExporter(template_name="basic").from_filename(self.folder / "files/queue.ipynb")
+        page = self.browser.new_page()
+        self.addCleanup(page.close)
+        page.set_content(html)
+        expect(page.locator(".sentence")).to_have_text("A recorded run. At 100: servers 9.")
+        expect(page.locator(".shop")).to_contain_text("0 waiting9 servers")

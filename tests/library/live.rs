@@ -1,0 +1,187 @@
+//! Live views: an intervention changes the future, and never the past.
+
+use crate::said::said;
+use pillars::interact::page;
+use pillars::prelude::*;
+use pillars::serde_json::{Value, from_str};
+
+fn busy() -> Scenario {
+    Scenario::nodes(4).arrivals(Arrivals::poisson(0.15)).timeout(60.0)
+}
+
+fn any_scenario(random: &mut Rng) -> Scenario {
+    let settings: [fn(Scenario) -> Scenario; 9] = [
+        |it| it.arrivals(Arrivals::modulated(&[(0.4, 50.0), (0.05, 100.0)])),
+        |it| it.service(Distribution::exponential(1.0)).capacity(8),
+        |it| it.retries(Backoff::exponential(5.0, 40.0, 2)).failover(),
+        |it| it.loss(0.05).duplication(0.05),
+        |it| it.latency(Distribution::deterministic(5.0)),
+        |it| it.pause(1, 100.0..700.0),
+        |it| it.crash(2, 300.0..600.0),
+        |it| it.isolate(3, 200.0..1400.0),
+        |it| it.slow_link(0, 1, 4.0, 0.0..800.0).load_from(500.0, 2.0),
+    ];
+    let base = Scenario::nodes(4).timeout(60.0).seed(random.below(1000) as u64);
+    settings.iter().filter(|_| random.below(2) == 0).fold(base, |it, set| set(it))
+}
+
+/// Adds an intervention at any time, and returns that time and the new view.
+fn intervene(view: &LiveView, actions: &[&str], random: &mut Rng) -> (f64, LiveView) {
+    let action = actions[random.below(actions.len())]
+        .replace('#', ["0", "1", "2 3", "0 3"][random.below(4)]);
+    let time = 50.0 * (1 + random.below(18)) as f64;
+    (time, view.replay(&format!("{}\nat {time}: {action}", view.session())))
+}
+
+fn past(view: &LiveView, time: f64) -> Vec<pillars::experiment::Summary> {
+    view.results(10.0)[0].during(0.0..time).intervals()
+}
+
+#[test]
+fn no_intervention_changes_the_past_of_a_cluster() {
+    let actions =
+        ["crash #", "slow # by 5", "cut #", "deafen #", "heal #", "heal", "load 0.5", "load 3"];
+    let mut changed = 0;
+    for seed in 0..60 {
+        let random = &mut Rng::new(seed, 0, "session");
+        let mut view = LiveView::of_replicas("", Raft::new, &any_scenario(random));
+        for _ in 0..5 {
+            let (time, next) = intervene(&view, &actions, random);
+            let both = [&view, &next].map(|it| it.scenarios()[0].run(Raft::new, 0).history);
+            let [old, new] = both
+                .each_ref()
+                .map(|it| it.prefix(it.events().partition_point(|event| event.at < time)));
+            assert_eq!(old, new, "seed {seed}: {next:?}");
+            assert_eq!(past(&view, time), past(&next, time), "seed {seed}: {next:?}");
+            changed += usize::from(both[0] != both[1]);
+            view = next;
+        }
+    }
+    assert!(changed > 200, "{changed}");
+}
+
+#[test]
+fn no_intervention_changes_the_past_of_a_queue() {
+    let (base, time) = (|| Queue::mmc(0.18, 0.1, 2), Distribution::exponential);
+    let queues = [
+        base(),
+        base().discipline(Discipline::Ps),
+        base().discipline(Discipline::Srpt),
+        base().breakdowns(time(100.0), time(20.0)),
+        base().capacity(5).patience(time(20.0)).retries(Backoff::constant(5.0, 2)),
+    ];
+    let mut changed = 0;
+    for (seed, queue) in (0..40).zip(queues.iter().cycle()) {
+        let (mut view, random) =
+            (LiveView::of_queue("", queue, 1000.0, seed), &mut Rng::new(seed, 0, "session"));
+        for _ in 0..4 {
+            let (time, next) = intervene(
+                &view,
+                &["servers 1", "servers 3", "servers 20", "load 0.5", "load 2"],
+                random,
+            );
+            assert_eq!(past(&view, time), past(&next, time), "seed {seed}: {next:?}");
+            changed += usize::from(past(&view, 1000.0) != past(&next, 1000.0));
+            view = next;
+        }
+    }
+    assert!(changed > 100, "{changed}");
+}
+
+#[test]
+fn a_changed_queue_follows_the_theory_of_its_new_setting() {
+    for (servers, discipline) in [(1, Discipline::Fifo), (6, Discipline::Fifo), (1, Discipline::Ps)]
+    {
+        let view = LiveView::of_queue(
+            "",
+            &Queue::mmc(0.5, 1.0, servers).discipline(discipline),
+            50_000.0,
+            1,
+        );
+        let total = view.replay("at 100: servers 3\nat 100: load 4").results(1000.0)[0].total();
+        // M/M/3 with an offered load of 2.
+        assert!(
+            (total.mean.unwrap() - 13.0 / 9.0).abs() < 0.06
+                && (total.queue.unwrap() - 8.0 / 9.0).abs() < 0.1,
+            "{total:?}"
+        );
+    }
+}
+
+#[test]
+fn a_session_is_the_scenario_that_one_would_write() {
+    let view = LiveView::of_replicas("", Abd::new, &busy())
+        .replay("at 100: crash 1\nat 200: heal\nat 300: cut 0 1\nat 500: heal 0");
+    let written = busy()
+        .crash(1, 100.0..200.0)
+        .partition(&[&[0, 1], &[2, 3]], 300.0..500.0)
+        .bridge([&[0, 1], &[0, 2, 3]], 500.0..1000.0)
+        .run(Abd::new, 0);
+    assert_eq!(view.scenarios()[0].run(Abd::new, 0).history, written.history);
+
+    let ended =
+        written.history.operations().iter().filter(|it| it.reply().is_some() && it.ended < 1000.0);
+    assert_eq!(view.results(100.0)[0].total().fresh, ended.count());
+}
+
+#[test]
+fn two_designs_get_the_same_requests() {
+    let calls = |history: KeyValueHistory| {
+        Vec::from_iter(
+            history
+                .operations()
+                .iter()
+                .map(|it| (it.invoked, it.process % 4, it.call))
+                .filter(|it| it.0 < 1000.0),
+        )
+    };
+    let plain = calls(busy().run(LastWriterWins::new, 0).history);
+    let slow = busy()
+        .service(Distribution::exponential(3.0))
+        .retries(Backoff::exponential(1.0, 9.0, 2))
+        .failover();
+    let retried = calls(slow.run(Abd::new, 0).history);
+    assert!(plain.len() < retried.len() && plain.iter().all(|it| retried.contains(it)));
+}
+
+#[test]
+fn the_verdict_follows_the_run() {
+    fn program() {
+        let single = busy().clients(2).latency(Distribution::deterministic(0.0));
+        LiveView::of_replicas("", LastWriterWins::new, &single)
+            .beside(&LiveView::of_replicas("", Abd::new, &single))
+            .play();
+    }
+    let signs = |session: &str| {
+        let answer: Value = from_str(&page::answer(
+            &json!({ "open": 0, "schedule": session }).to_string(),
+            &[program],
+        ))
+        .unwrap();
+        [0, 1].map(|lane| {
+            let verdicts = answer["news"]["film"]["lanes"][lane]["verdicts"].as_array().unwrap();
+            verdicts.iter().filter_map(|it| it[1].as_str()?.chars().next()).collect::<String>()
+        })
+    };
+    assert_eq!(signs(""), ["?✓", "?✓"]);
+    assert_eq!(signs("at 500: cut 0"), ["?✓✗", "?✓"]);
+    assert_eq!(signs("at 0: cut 0 1")[1], "?");
+}
+
+#[test]
+fn a_wrong_session_gets_one_sentence() {
+    let view = || LiveView::of_replicas("", Abd::new, &busy());
+    for (line, why) in [
+        ("crash 1", "is no intervention"),
+        ("at 5: load 0", "is no intervention"),
+        ("at 5: crash 4", "from 0 to 3"),
+        ("at 1000: heal", "outside the run"),
+        ("at NaN: heal", "outside the run"),
+        ("at 5: cut 0 1 2 3", "cuts no link"),
+        ("at 5: servers 2", "needs a queue"),
+    ] {
+        assert!(said(|| drop(view().replay(line))).contains(why), "{line}");
+    }
+    let other = || LiveView::of_replicas("", Abd::new, &busy().reads(0.9));
+    assert!(said(|| drop(view().beside(&other()))).ends_with("the same `reads`"));
+}
