@@ -10,6 +10,7 @@ import subprocess
 import sys
 from typing import Any
 
+import nbformat
 from jupyter_client.manager import start_new_kernel
 
 from book import ROOT, boards
@@ -56,7 +57,10 @@ def main() -> None:
         manager, client = start_new_kernel(kernel_name="pillars")
         try:
             printed(client, f":opt 2\n{source}")
+            views = [it.id for it in nbformat.read(notebook, 4).cells if "outputs" in it and boards.is_live_view(it)]
             for name, versions in module.versions.items():
+                if name in views:
+                    continue
                 number, packed = json.dumps(versions[0]["program"]), module.file.read_bytes()
                 page = float(subprocess.check_output(["node", "-e", IN_NODE, number], input=gzip.decompress(packed)))
                 native = float(printed(client, IN_KERNEL.replace("NUMBER", number)))

@@ -116,6 +116,7 @@ NEEDS = {
 PREFIXES = {
     "arm": "arm_rust; ",
     "debian": "debian_rust; ",
+    "evcxr": "stock_evcxr; ",
     "hub": "with_own_mounts ",
     "macos": "macos_rust; ",
     "stores": "with_stores ",
@@ -137,8 +138,10 @@ READS: dict[str, tuple[str, ...]] = {
     "models": ("notebooks/08d-*", "docs/estimates.md"),
     "release": ("notebooks/00-*",),
     "test_doubts": ("docs/estimates.md",),
+    "test_experiments": ("docs/experiments.md",),
     "test_first_start": ("notebooks/0[01]-*",),
     "test_guide": ("docs/students.md",),
+    "test_live": (),
     "test_nbconvert": ("notebooks/01-*",),
     "test_widgets": (),
 }

@@ -46,6 +46,14 @@ impl Page {
         self.markdown.push('\n');
     }
 
+    /// Appends a finished page.
+    pub fn append(&mut self, page: &Media) {
+        let form = |mime| page.data.get(mime).and_then(|it| it.as_str());
+        let plain = form("text/plain").unwrap_or_default();
+        self.plain += plain;
+        self.markdown += form("text/markdown").unwrap_or(plain);
+    }
+
     pub fn media(&self) -> Media {
         Media::plain(self.plain.trim_end()).with("text/markdown", self.markdown.trim_end())
     }

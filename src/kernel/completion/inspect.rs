@@ -31,6 +31,7 @@ impl RustAssistant {
             (!is_phrase).then(|| self.describe(code, code.chars().count(), detail)).flatten();
         let found = found.or_else(|| self.describe_rusts_own(code));
         let found = found.or_else(|| search::search(self.library(), code, detail));
+        let found = crate::topics::with_guide(code, found);
         found.unwrap_or_else(|| Media::plain(format!("there is no description of `{name}`")))
     }
 

@@ -19,6 +19,7 @@ mod search;
 mod standard;
 #[cfg(test)]
 mod tests;
+mod topics;
 mod types;
 
 use context::{Before, Context, commands_at, in_word};
