@@ -1,10 +1,10 @@
-"""Whether a scenario predicts the load at which real etcd's latency doubles: `python3 -m benches.etcd_load`.
+"""Whether a scenario predicts the load at which real etcd's latency doubles: `python3 benches/etcd_load.py`.
 
 Three nodes of etcd run on this machine, and their leader gets writes as a Poisson process. The models see only a low
 load: its median latency, and the processor time of a write. Needs Linux, etcd on PATH, and what benches/loaded.py needs.
 """
 
-from benches.loaded import kernel, printed
+from loaded import kernel, printed
 
 ETCD = r"""use pillars::real::*;
 use std::io::{Read, Write};

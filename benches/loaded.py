@@ -1,4 +1,4 @@
-"""The quorum store of docs/experiments.md under load: `python3 -m benches.loaded`.
+"""The quorum store of docs/experiments.md under load: `python3 benches/loaded.py`.
 
 It is compared with SimPy on one thread, disturbed in a live view, and overloaded up to the limit of a run. Needs Linux,
 a kernel that `pillars install` has made known, jupyter_client and simpy.
