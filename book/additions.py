@@ -28,10 +28,11 @@ def setup(app: Any) -> dict[str, bool]:
 def add(app: Any, document: Any, name: str) -> None:
     book = app.config.book
     if name == "index" and (page := sources.shown_chapter(book)):
-        place = next(it for it in document.findall(nodes.raw) if "book-first-board" in it.astext())
-        cell = next(it for it in sources.read(page.source).cells if it.id == sources.BOARD)
-        record = edits.shown([it for it in cell.outputs if not boards.is_placeholder(it)])
-        place.replace_self(raw(f"{board(app, page, cell.id, name)}{record}</div>"))
+        for marker, shown in sources.SHOWN_CELLS.items():
+            place = next(it for it in document.findall(nodes.raw) if marker in it.astext())
+            cell = next(it for it in sources.read(page.source).cells if it.id == shown)
+            record = edits.shown([it for it in cell.outputs if not boards.is_placeholder(it)])
+            place.replace_self(raw(f"{board(app, page, cell, name)}{record}</div>"))
     elif (page := book.pages.get(name)) in book.notebooks:
         notebook = sources.read(page.source)
         cells = {cell.id: cell for cell in notebook.cells if "id" in cell}
@@ -64,7 +65,7 @@ def add_to_cell(app: Any, page: Page, notebook: Any, cell: Any, blocks: list[Any
     code = next(filter(is_cell, blocks), None)
     if code is not None and any(map(boards.is_placeholder, cell.outputs)):
         outputs = code.children[-1]
-        outputs.insert(0, raw(board(app, page, cell.id, page.name)))
+        outputs.insert(0, raw(board(app, page, cell, page.name)))
         outputs.append(raw("</div>"))
     if code is not None and (form or "exercise" in cell.metadata.get("tags", [])):
         code.parent.insert(code.parent.index(code), raw(form or NEEDS_KERNEL))
@@ -96,18 +97,21 @@ def module_or_reason(notebook: Path) -> boards.Module | str:
         return str(why)
 
 
-def board(app: Any, page: Page, cell: str, shown_in: str) -> str:
-    """The start of the element around a board's saved run."""
+def board(app: Any, page: Page, cell: Any, shown_in: str) -> str:
+    """The start of the element around the saved run of a board or a live view."""
     module = module_or_reason(page.source)
+    if isinstance(module, str) and boards.is_live_view(cell):
+        return f'<p class="book-note">This is a recorded run, because {module}. It is live in a notebook.</p><div>'
     if isinstance(module, str):
-        run = recorded_run(page, cell)
+        run = recorded_run(page, cell.id)
         note = f"This board shows {'a recorded run' if run else 'its saved state'}, because {module}."
         return f'<p class="book-note">{note} It plays in a notebook.</p>{run}<div{" hidden" if run else ""}>'
     name = f"boards/{module.file.name}"
     (app.outdir / "boards").mkdir(exist_ok=True)
     shutil.copyfile(module.file, app.outdir / name)
-    versions = [{"program": it["program"], "label": label(it.get("edit"))} for it in module.versions[cell]]
-    setting = {"id": cell, "module": relative_uri(f"{shown_in}.html", name), "versions": versions}
+    versions = [{"program": it["program"], "label": label(it.get("edit"))} for it in module.versions[cell.id]]
+    setting = {"id": cell.id, "module": relative_uri(f"{shown_in}.html", name), "versions": versions}
+    setting["isView"] = boards.is_live_view(cell)
     note = '<noscript><p class="book-note">This board shows its saved state, because scripts are off.</p></noscript>'
     return f'<div class="book-board" data-board="{html.escape(json.dumps(setting))}">{note}'
 

@@ -19,8 +19,9 @@ from book import IS_CHECKOUT, ROOT, BookError
 
 TARGET = "wasm32-unknown-unknown"
 SHIPPED = ROOT / "book/modules"
-# What a saved notebook has in place of a board.
+# What a saved notebook has in place of a board, and of a live view.
 PLACEHOLDER = "(run this cell to play the adversary)"
+OF_LIVE_VIEW = "(run this cell to disturb the experiment)"
 
 
 @dataclass(frozen=True)
@@ -33,8 +34,16 @@ class NoModule(Exception):
     """Why the boards of a notebook cannot play, in a clause for its readers."""
 
 
+def text_of(output: Any) -> str:
+    return "".join(output.get("data", {}).get("text/plain", ""))
+
+
 def is_placeholder(output: Any) -> bool:
-    return "".join(output.get("data", {}).get("text/plain", "")) == PLACEHOLDER
+    return text_of(output) in (PLACEHOLDER, OF_LIVE_VIEW)
+
+
+def is_live_view(cell: Any) -> bool:
+    return OF_LIVE_VIEW in map(text_of, cell.outputs)
 
 
 def module_of(notebook: Path) -> Module | None:

@@ -15,7 +15,8 @@ from book.boards import is_placeholder
 from book.contents import Book, Page
 
 # The board of the first page.
-SHOWN, BOARD = ROOT / "notebooks/06-cap.ipynb", "board-stale"
+SHOWN = ROOT / "notebooks/06-cap.ipynb"
+SHOWN_CELLS = {"book-first-view": "live-cap", "book-first-board": "board-stale"}
 
 
 def write(book: Book, folder: Path) -> None:
@@ -104,6 +105,6 @@ def prepare_code(cell: Any) -> None:
 
 def shown_chapter(book: Book) -> Page | None:
     page = next((page for page in book.notebooks if page.source == SHOWN), None) if book.guides else None
-    if page and all(cell.id != BOARD for cell in read(SHOWN).cells):
-        raise BookError(f"{SHOWN} lacks the cell {BOARD} for the first page: name another in {__file__}")
+    if page and (missing := set(SHOWN_CELLS.values()) - {cell.id for cell in read(SHOWN).cells}):
+        raise BookError(f"{SHOWN} lacks the cell {min(missing)} for the first page: name another in {__file__}")
     return page

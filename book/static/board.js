@@ -1,8 +1,9 @@
-// The boards of a page. The picture is the notebook's own: it reads the news from an element, and writes moves into a
+// The boards and live views of a page.
+// The picture is the notebook's own: it reads the news from an element, and writes moves into a
 // field. This script carries both to and from a worker.
 {
   /**
-   * @typedef {{ id: string, module: string, versions: { program: number, label: string }[] }} Setting
+   * @typedef {{ id: string, isView: boolean, module: string, versions: { program: number, label: string }[] }} Setting
    * @typedef {{ news: { turn: number }, verdict: string, schedule: string, said: string | null, picture?: string }} Answer
    */
 
@@ -73,9 +74,9 @@
       /** @type {Setting} */
       this.setting = JSON.parse(element.dataset.board ?? "");
       this.program = new Program(this.setting.module);
-      // Whoever clicks a node of the saved run wants to play.
-      this.record = make("div", { onclick: () => this.open() }, ...element.children);
-      this.start = button("Play this board", () => this.open());
+      // Whoever clicks a node of a board's saved run wants to play.
+      this.record = make("div", { onclick: () => this.setting.isView || this.open() }, ...element.children);
+      this.start = button(this.setting.isView ? "Run this experiment" : "Play this board", () => this.open());
       this.start.className = "book-start";
       this.said = make("p", { className: "book-said", role: "status" });
       this.verdict = make("div", { className: "book-verdict", role: "status" });
@@ -87,6 +88,7 @@
       const options = this.setting.versions.map(({ label }) => new Option(label));
       this.version = make("select", { onchange: () => this.open(this.last?.schedule) }, ...options);
       this.search = button("Let the checker search", () => this.toggleSearch());
+      this.search.hidden = this.setting.isView;
       this.link = make("a", {}, "Link to this run");
       const code = make("label", { hidden: options.length < 2 }, "Code ", this.version);
       const tools = make("div", { className: "book-tools" }, code, this.search, button("Start again", () => this.open()), this.link);
@@ -106,7 +108,7 @@
      */
     open(schedule, ifRefused) {
       if (this.isSearching) this.program.stop("you have stopped it");
-      if (!this.last) this.said.textContent = "Loading the board …";
+      if (!this.last) this.said.textContent = "Loading …";
       this.later(async () => {
         try {
           this.show(await this.program.ask(this.opening(schedule), PATIENCE));

@@ -7,6 +7,7 @@ import shutil
 
 import nbformat
 import pytest
+from jupyter_client.manager import run_kernel
 from nbclient import NotebookClient
 from nbformat.v4 import new_code_cell, new_notebook
 from programs import ROOT, passes, pillars
@@ -40,7 +41,9 @@ def test_its_claims_hold_without_a_doubt(tmp_path):
 
 @pytest.mark.run
 def test_help_leads_to_it_with_an_example_that_runs():
-    pages = [shown(cell, "text/markdown") for cell in executed("pillars", "?CAP", "?partition", "?split brain")]
+    with run_kernel(kernel_name="pillars") as client:
+        replies = [client.execute_interactive(query, timeout=300) for query in ("?CAP", "?partition", "?split brain")]
+    pages = [reply["content"]["payload"][0]["data"]["text/markdown"] for reply in replies]
     assert all("docs/experiments.md" in page.partition("\n")[0] for page in pages)
     assert "Scenario::partition" in pages[1]
     assert "“stale” goes" in shown(executed("pillars", re.search(r"(?s)```rust\n(.*?)```", pages[0])[1])[0])
@@ -71,7 +74,7 @@ def test_the_stock_kernel_draws_figures_tables_and_verdicts(tmp_path, monkeypatc
     (tmp_path / "kernels/stock/kernel.json").write_text(json.dumps({"argv": command, "display_name": "evcxr"}))
     monkeypatch.setenv("JUPYTER_PATH", str(tmp_path))
 
-    queueing, quorum = blocks("Five lectures")[:2]
+    queueing, quorum = (f"{{ {block} }}" for block in blocks("Five lectures")[:2])
     drawn = {
         queueing: 'alt="Chart: Time in the shop',
         quorum: 'alt="Figure of 2 panels: The witness',
@@ -80,6 +83,8 @@ def test_the_stock_kernel_draws_figures_tables_and_verdicts(tmp_path, monkeypatc
         "store(3, 1, 1).search().requests(2).run()": "✗",
         'LiveView::of("Majorities", &store(3, 2, 2), &cut).play();': "pillars-live-",
     }
-    cells = executed("stock", ":opt 0", *blocks("In evcxr", "text"), *blocks("A store"), *drawn)
+    public = re.sub(r"(?m)^(?=fn |const )", "pub ", blocks("A store")[0])
+    store = f"mod own {{ use pillars::prelude::*; {public} }} use own::*;"
+    cells = executed("stock", ":opt 0", *blocks("In evcxr", "text"), store, *drawn)
     for cell in cells[-len(drawn) :]:
         assert drawn[cell.source] in shown(cell), cell.source

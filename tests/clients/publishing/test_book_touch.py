@@ -38,6 +38,13 @@ BOARDS = [
     ("07-consensus", "board-paxos", 0),
     ("07a-replicated-log", "board-raft", 0),
 ]
+VIEWS = [
+    ("01-queueing", "live-rush"),
+    ("05-quorums", "live-zone"),
+    ("06-cap", "live-cap"),
+    ("06-cap", "live-retries"),
+    ("07a-replicated-log", "live-raft"),
+]
 # Notes what the page asks its workers, and what they answer.
 LISTENING = """const post = Worker.prototype.postMessage;
 window.talk = [];
@@ -58,7 +65,7 @@ class Board:
         return self.element.get_by_role("button", name=name, exact=True)
 
     def start(self, version=0):
-        self.press(self.button("Play this board"))
+        self.press(self.element.get_by_role("button", name=re.compile("Play this board|Run this experiment")))
         self.is_ready()
         if version:
             self.after(lambda: self.element.get_by_label("Code").select_option(index=version))
@@ -127,11 +134,32 @@ class Touch(Reader):
                 board.take(steps[0])
                 self.compare_with_kernel(chapter, self.page.evaluate("talk"))
 
+    def test_a_live_view_is_disturbed_by_touch_and_its_link_keeps_the_session(self):
+        phone = self.browser.new_page(**PHONE)
+        self.addCleanup(phone.close)
+        for chapter, name in VIEWS:
+            with self.subTest(f"{chapter}, {name}"):
+                view = Board(self.chapter(chapter, page=phone), name, touch=True).start()
+                view.picture.get_by_role("slider").fill("10")
+                view.after(lambda view=view: view.picture.get_by_label("Load").select_option("0.5"))
+                if chapter != "01-queueing":
+                    view.picture.locator(".card").first.tap()
+                    view.after(view.button("Crash").tap)
+                    expect(view.picture.locator(".card").first).to_contain_text("down")
+                self.assertTrue(view.steps()[0].endswith("load 0.5"))
+                self.assertEqual(phone.evaluate(OVERFLOW), 0)
+
+                self.open("index.html")
+                linked = Board(self.chapter(chapter, view.link()), name)
+                linked.is_ready()
+                news = [it.element.locator("[data-news]").get_attribute("data-news") for it in (view, linked)]
+                self.assertEqual(*(json.loads(it)["film"] for it in news))
+
     def compare_with_kernel(self, chapter, talk):
         """The same program, compiled for this machine, gives the same answers: verdicts, states and possible steps."""
         file = ROOT / f"notebooks/{chapter}.ipynb"
         cells = nbformat.read(file, 4).cells
-        boards = [it.id for it in cells if "(run this cell to play" in json.dumps(it.get("outputs", []))]
+        boards = [it.id for it in cells if "(run this cell to " in json.dumps(it.get("outputs", []))]
         manager, client = start_new_kernel(kernel_name="pillars", cwd=file.parent)
         try:
             export = [manager.kernel_spec.argv[0], "export", file, f"--boards={','.join(boards)}"]
@@ -270,6 +298,8 @@ class Touch(Reader):
                 page = self.open(name)
                 page.evaluate("document.querySelectorAll('details').forEach(it => it.open = true)")
                 if name == "index.html":
+                    Board(page, "live-cap").start()
+                    page.get_by_text("The same, one message at a time").click()
                     Board(page, "board-stale").start()
                 page.wait_for_timeout(300)
                 page.evaluate(DRAWN)
