@@ -298,3 +298,21 @@ fn the_check_of_an_overloaded_history_gives_up_early() {
         );
     }
 }
+
+#[test]
+fn messages_that_grow_with_the_run_are_limited() {
+    data! { struct Hoarder(String); }
+    impl Actor for Hoarder {
+        type Object = RegisterSpec;
+        type Message = String;
+        fn on_request(&mut self, _: Request, _: RegisterCall, cx: &mut Context<Self>) {
+            self.0 += "one more entry";
+            cx.broadcast(self.0.clone());
+        }
+        fn on_message(&mut self, _: usize, _: String, _: &mut Context<Self>) {}
+    }
+    assert!(
+        said(|| drop(System::of(2, |_| Hoarder(String::new())).outcome(&open(2, 100.0), 0)))
+            .contains("add up to 2 GB")
+    );
+}

@@ -98,9 +98,8 @@ pub fn quantile_interval(observations: &[f64], p: f64) -> (f64, f64) {
 
 /// Runs replications until the mean is precise enough: until half the width of its 95 % confidence
 /// interval is at most `relative` times the mean. `replicate_until(0.01, 1000, |n| ...)` asks for 1
-/// %. It gives up after `most` replications, with a doubt.
-/// `one` gets the number of the replication, from 0 on,
-/// and returns its result.
+/// %. It gives up after `most` replications, with a doubt. `one` gets the number of the
+/// replication, from 0 on, and returns its result.
 ///
 /// The precision is checked after 10, 20, 40 and so on replications. Checking after each one would
 /// often stop too early, by chance.
@@ -122,10 +121,12 @@ pub fn replicate_until(relative: f64, most: usize, one: impl Fn(u64) -> f64 + Sy
         values.extend(replicate(target - done, |replication| one(done as u64 + replication)));
         let estimate = Estimate::of(&values);
         let unseen = values.iter().all(|value| *value == 0.0).then(|| {
-let sentence = format!("All {target} runs gave 0, which does not rule out a rare event; use more or longer runs, or \
-                 `Estimate::with_bound`.");
-Doubt::new(Cause::FewObservations, sentence)
-});
+            let sentence = format!(
+                "All {target} runs gave 0, which does not rule out a rare event; \
+                 use more or longer runs, or `Estimate::with_bound`."
+            );
+            Doubt::new(Cause::FewObservations, sentence)
+        });
         let doubt = unseen.or_else(|| imprecise(estimate, relative));
         if doubt.is_none() || target == most {
             doubt.iter().for_each(Doubt::raise);

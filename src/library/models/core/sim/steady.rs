@@ -84,6 +84,7 @@ impl Totals {
 
 /// What the batch means of several runs show.
 #[derive(Clone, Copy, Default)]
+#[doc(hidden)]
 pub struct Trend {
     /// Neighbouring batches are correlated.
     pub has_memory: bool,

@@ -3,6 +3,7 @@
 mod asking;
 mod auditing;
 mod filming;
+mod limits;
 mod visitors;
 
 use super::auditor::Auditor;
@@ -131,10 +132,9 @@ struct Run<'a> {
     frames: Vec<Frame>,
     /// The messages on each link since the last frame.
     carried: Vec<u32>,
+    /// About how many bytes all messages have had, if the run is under load.
+    volume: u64,
 }
-
-/// The steps that each attempt adds to the limit of a run under load.
-const STEPS_PER_ATTEMPT: u64 = 40;
 
 /// The number of events between two checks whether the user has interrupted the cell.
 const BATCH: u32 = 1024;
@@ -173,6 +173,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         repeats: vec![],
         frames: vec![],
         carried: vec![],
+        volume: 0,
     };
     run.machine.recorder = recorder;
     run.machine.script = schedule.map(|schedule| Box::new(schedule.script()));
@@ -341,6 +342,7 @@ impl Run<'_> {
         if let Some(saboteur) = &mut self.machine.saboteur {
             saboteur.responses.input = input;
         }
+        self.check_volume();
         self.sends(node);
         for (delay, name) in self.turn.timers.drain(..) {
             self.timers.add(delay, false);
@@ -386,11 +388,6 @@ impl Run<'_> {
     }
 
     #[inline]
-    fn most_steps(&self) -> u64 {
-        let grows = self.scenario.demand.can_flood() && !self.scenario.origin.has_steps;
-        self.scenario.steps + if grows { STEPS_PER_ATTEMPT * self.requests.len() as u64 } else { 0 }
-    }
-
     fn checks(&mut self, node: usize) {
         if self.scenario.is_watched
             && let Some((property, what)) = self.nodes.violation(node)

@@ -6,9 +6,8 @@ use super::super::scenario::Scenario;
 use super::Run;
 use super::asking::Client;
 use pillars_core::arrivals::Coming;
-use pillars_core::number::grouped;
+
 use pillars_core::sim::Rng;
-use pillars_core::traffic::MOST_ATTEMPTS;
 
 pub(super) struct Visitors<'a> {
     coming: Coming<'a>,
@@ -90,15 +89,5 @@ impl Run<'_> {
         self.repeats.push((self.requests.len(), retry.attempt));
         self.nodes.clients().repeat(client, retry.attempt, self.machine.now());
         self.attempts(client, Asked { node, is_final: false });
-    }
-
-    pub(super) fn check_attempts(&self) {
-        assert!(
-            self.requests.len() < MOST_ATTEMPTS || !self.scenario.demand.can_flood(),
-            "Scenario: a run may have {} attempts, and has reached them after {:.0} ms; lower `until`, the retries \
-             or the rate, which is per millisecond (0.5 is 500 a second)",
-            grouped(MOST_ATTEMPTS),
-            self.machine.now()
-        );
     }
 }
