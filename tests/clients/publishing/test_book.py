@@ -138,7 +138,7 @@ class Course(Reader):
 
     def test_the_first_page_shows_a_cluster_and_how_to_try_it(self):
         page = self.open("index.html")
-        expect(page.locator(".book-showcase .card", has_text="node 2")).to_be_in_viewport(ratio=1)
+        expect(page.locator(".book-showcase .card", has_text="node 2").first).to_be_in_viewport(ratio=1)
         expect(page.locator(".book-try pre")).to_contain_text("lab")
         pillars = page.locator(".sidebar-tree .caption").all_text_contents()
         self.assertEqual(pillars[1:6], ["Work", "State", "Truth", "Control", "Intelligence"])

@@ -141,7 +141,7 @@ class Touch(Reader):
             with self.subTest(f"{chapter}, {name}"):
                 view = Board(self.chapter(chapter, page=phone), name, touch=True).start()
                 view.picture.get_by_role("slider").fill("10")
-                view.after(lambda view=view: view.picture.get_by_label("Load").select_option("0.5"))
+                view.after(lambda view=view: view.picture.get_by_label("Load, as").select_option("0.5"))
                 if chapter != "01-queueing":
                     view.picture.locator(".card").first.tap()
                     view.after(view.button("Crash").tap)
@@ -299,7 +299,6 @@ class Touch(Reader):
                 page.evaluate("document.querySelectorAll('details').forEach(it => it.open = true)")
                 if name == "index.html":
                     Board(page, "live-cap").start()
-                    page.get_by_text("The same, one message at a time").click()
                     Board(page, "board-stale").start()
                 page.wait_for_timeout(300)
                 page.evaluate(DRAWN)

@@ -143,10 +143,12 @@ impl OverTime {
         periods
     }
 
-    /// The groups that have requests.
+    /// The groups that have requests, or the only one.
     fn asked_groups(&self) -> Vec<Self> {
         let mut groups = self.groups();
-        groups.retain(|it| it.runs.iter().any(|run| it.requests(run).next().is_some()));
+        let is_split = groups.len() > 1;
+        groups
+            .retain(|it| !is_split || it.runs.iter().any(|run| it.requests(run).next().is_some()));
         groups
     }
 

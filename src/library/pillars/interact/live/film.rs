@@ -117,7 +117,8 @@ impl Lane {
             "name": self.design.name,
             "nodes": self.design.model.nodes(),
             "verdicts": self.verdicts,
-            "attempts": self.results.has_retries().then(|| curve(&|it| it.attempts.into())),
+            "attempts": curve(&|it| it.attempts.into()),
+            "hasRetries": self.results.has_retries(),
             "median": curve(&|it| rounded(it.median)),
             "slowest": curve(&|it| rounded(it.slowest)),
         });

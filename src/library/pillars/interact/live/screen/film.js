@@ -14,7 +14,8 @@
  * @property {string[]} nodes a queue has none
  * @property {Frame[]} frames fewer than the film's, if a broken invariant has ended the run
  * @property {{name: string, colour: string, values: number[]}[]} outcomes
- * @property {number[] | null} attempts if there are retries
+ * @property {number[]} attempts
+ * @property {boolean} hasRetries
  * @property {(number | null)[]} median
  * @property {(number | null)[]} slowest
  * @property {[number, number, string][]} faults from, to, and a label

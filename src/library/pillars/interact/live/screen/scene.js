@@ -21,16 +21,18 @@ function plotsOf(film, lane) {
     ? ["Jobs per unit of time", "Response time", "Jobs present"]
     : ["Requests a second", "Latency of answers (ms)", "Jobs at the fullest node"];
   const outcomes = lane.outcomes.map((it) => ({ ...it, values: rates(film, it.values), isArea: true }));
-  const name = isQueue(film) ? "arrivals" : "attempts";
-  if (lane.attempts) outcomes.push({ name, colour: "currentColor", values: rates(film, lane.attempts), isArea: false });
+  const attempts = { name: "", colour: "currentColor", values: rates(film, lane.attempts) };
   const latencies = [
     { name: "median", colour: "var(--accent)", values: lane.median },
     { name: "slowest", colour: "#cc79a7", values: lane.slowest },
   ];
   const jobs = { name: "", colour: "var(--accent)", values: lane.frames.map((frame) => Math.max(0, ...frame.present)) };
 
-  const plots = [new Plot(titles[0], outcomes, 84), new Plot(titles[1], latencies, 48)];
-  return film.lanes.some((it) => it.frames[0]?.present.length) ? [...plots, new Plot(titles[2], [jobs], 48)] : plots;
+  const plots = [new Plot(titles[0], isQueue(film) ? [...outcomes, { ...attempts, name: "arrivals" }] : outcomes, 76)];
+  // On the same scale, a storm of retries would flatten the outcomes.
+  if (!isQueue(film) && film.lanes.some((it) => it.hasRetries)) plots.push(new Plot("Attempts a second", [attempts], 36));
+  plots.push(new Plot(titles[1], latencies, 44));
+  return film.lanes.some((it) => it.frames[0]?.present.length) ? [...plots, new Plot(titles[2], [jobs], 44)] : plots;
 }
 
 export class LiveScene {
@@ -55,8 +57,8 @@ export class LiveScene {
       return { lane, stage, plots, verdict, tally, element };
     });
     this.columns = html("div", { class: "designs" }, ...this.lanes.map((it) => it.element));
-    const span = clock(film, timeAt(film, film.window)) + (isQueue(film) ? " units of time" : "");
-    const notes = [`One run. Rates and times are those of the requests that ended in the last ${span}.`, ...film.notes];
+    const span = clock(film, timeAt(film, film.window));
+    const notes = [`One run. Rates and times are those of the requests that ended in a sliding window of ${span}.`, ...film.notes];
     this.element = html("div", {}, this.columns, ...notes.map((note) => html("div", { class: "note soft" }, note)));
   }
 
