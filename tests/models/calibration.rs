@@ -227,6 +227,27 @@ fn requests(report: &mut Report) {
             ],
         );
     }
+    for load in [0.5, 0.9] {
+        let scenario = Scenario::nodes(2)
+            .clients(1)
+            .reads(1.0)
+            .arrivals(Arrivals::poisson(load))
+            .latency(Distribution::deterministic(0.0))
+            .request_service(Distribution::exponential(1.0))
+            .until(1000.0 / load);
+        report.row(
+            &format!("`Scenario` as M/M/1, load {load}"),
+            Trials::new(10, 1_000),
+            |trials| System::of(2, |_| Echo {}).simulate(&scenario, trials),
+            &[
+                (
+                    &|it: &ScenarioResults<CounterSpec>| it.availability(&[0]),
+                    1.0 - f64::exp(-200.0 / mm1(load)),
+                ),
+                (&|it| it.latency(&[0], 0.99), mm1(load) * 100_f64.ln()),
+            ],
+        );
+    }
     let fanout = Fanout::new(Distribution::exponential(1.0), 1);
     report.times(
         "`Fanout`",
