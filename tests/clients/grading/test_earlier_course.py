@@ -28,7 +28,15 @@ class EarlierCourse(unittest.TestCase):
         grades = self.course.grades(student, assignment).values()
         return sum(points for points, _ in grades), sum(most for _, most in grades)
 
+    def upgrade_step_3(self):
+        """Makes the changelog's edit. The step's log is not linearizable with `Remove`, which its task omits."""
+        judge = self.course.folder / "source/store3/store3.ipynb"
+        old, new = "check_replica(5, replica, seed)", "Fuzzer::new().seed(seed).usual_calls().check(5, replica)"
+        self.assertIn(new, (ROOT / "CHANGELOG.md").read_text())
+        judge.write_text(judge.read_text().replace(old, new))
+
     def test_each_solved_step_gets_its_points_and_a_starter_does_not(self):
+        self.upgrade_step_3()
         for number in range(1, 7):
             assignment = f"store{number}"
             self.course.does("generate_assignment", assignment)

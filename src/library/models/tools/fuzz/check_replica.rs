@@ -121,7 +121,7 @@ impl Fuzzer {
         // The check for causal consistency does not cover the atomicity of a compare-and-set.
         abilities.conditional &= self.consistency != Consistency::Causal;
         let drops_orphans = protocol.has_replicas();
-        let (kinds, has_menu) = (Kinds::of::<O>(), protocol.has_menu());
+        let (kinds, has_menu) = (Kinds::of::<O>(), protocol.has_menu() || self.has_usual_calls);
         let judged = |trial: Trial, scenario: Scenario| {
             let patience = abilities.patience(scenario.pace());
             self.judged(protocol, &kinds, trial, scenario.dropping_orphans(drops_orphans), patience)

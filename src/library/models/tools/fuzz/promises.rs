@@ -156,6 +156,7 @@ pub struct Fuzzer {
     pub(crate) skew: Option<f64>,
     pub(crate) keeps_updates: bool,
     pub(crate) survives_partial_partitions: bool,
+    pub(super) has_usual_calls: bool,
     pub(crate) effort: usize,
     pub(super) seed: u64,
 }
@@ -178,6 +179,7 @@ impl Fuzzer {
             skew: None,
             keeps_updates: false,
             survives_partial_partitions: false,
+            has_usual_calls: false,
             effort: 1,
             seed: 1,
         }
@@ -197,6 +199,12 @@ impl Fuzzer {
     pub fn without(mut self, kind: FaultKind) -> Self {
         self.excluded.push(kind);
         self
+    }
+
+    /// Restricts the clients to the calls of a simulation: for a set, adding a new element and
+    /// reading all. The report names the kinds that are omitted.
+    pub fn usual_calls(self) -> Self {
+        Self { has_usual_calls: true, ..self }
     }
 
     /// Sets the seed (default: 1).
