@@ -63,8 +63,9 @@ def pack(small: pathlib.Path, rust: toolchain.Toolchain) -> None:
     packer = parts.Packer(TOOLS / "bin/python", HOME, WHEELS)
     version = small.name.split("-")[1]
     terms = [ROOT / "LICENSE", HOME / "licences/crates.txt"]
+    library = parts.files_in(HOME / "library") + parts.files_in(HOME / "converter")
     own = [
-        parts.Part("pillars-library", version, "the library for cells", parts.files_in(HOME / "library"), terms),
+        parts.Part("pillars-library", version, "the library for cells", library, terms),
         parts.Part("pillars-cells", version, "the chapters' compiled cells", parts.files_in(HOME / "cells"), terms),
     ]
     for number, files in enumerate(parts.divide(parts.files_in(HOME / "polars"), POLARS_WHEELS), 1):

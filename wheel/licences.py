@@ -7,7 +7,7 @@ import re
 import subprocess
 
 # The program, and the libraries for cells.
-PACKAGES = ["pillars-cli", "pillars-course", "pillars-polars"]
+PACKAGES = ["pillars-cli", "pillars-course", "pillars-parquet", "pillars-polars"]
 
 # As crates name the files; some end with the licence, as `LICENSE.MIT`.
 NAMES = re.compile(r"(un)?licen[cs]e|copying|copyright|notice", re.IGNORECASE)

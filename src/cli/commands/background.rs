@@ -1,7 +1,7 @@
 //! Compiles the libraries for cells in other processes, so that nobody waits for one before a cell needs it.
 
 use std::env;
-use std::io;
+use std::io::{self, Write as _};
 use std::process::{Child, Command, ExitCode, Stdio};
 use std::time::Instant;
 
@@ -20,6 +20,9 @@ pub struct Background {
     /// Compile polars in this process, until standard input is closed
     #[arg(long, conflicts_with = "library")]
     worker: bool,
+    /// Compile the converter for sweeps in parts if it is missing, and print its path
+    #[arg(long, conflicts_with_all = ["library", "worker"])]
+    converter: bool,
 }
 
 impl Background {
@@ -28,6 +31,8 @@ impl Background {
             let begun = Instant::now();
             Library::build(&mut |_| {})?;
             told!("library for cells: ready ({})", progress::seconds(begun.elapsed()));
+        } else if self.converter {
+            write!(io::stdout(), "{}", pillars_prebuild::converter()?.display())?;
         } else if self.worker {
             pillars_unix::be_nice();
             std::thread::spawn(|| {

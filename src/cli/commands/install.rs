@@ -50,6 +50,7 @@ impl Install {
             }
             pillars_engine::self_test::ensure(&library)
                 .map_err(|error| anyhow::anyhow!(error.evalue))?;
+            pillars_prebuild::converter()?;
             match (self.no_polars, self.wait) {
                 (true, _) => {}
                 (false, true) => background::wait()?,

@@ -114,7 +114,7 @@ fn try_to_build(
                 report(progress.clone());
             }
             Ok(Event::Made(artifact)) => {
-                files.extend(artifact.wanted(&crates, &goal.file()));
+                files.extend(artifact.wanted(&crates, &goal.file));
                 if artifact.is_crate && finished.insert(artifact.package.clone()) {
                     if let Some(begun) = begun.get(&artifact.package) {
                         took.insert(artifact.package.clone(), begun.elapsed().as_secs_f64());
@@ -138,6 +138,10 @@ fn try_to_build(
     if !running.succeeded() {
         let said = last.make_contiguous().join("\n");
         return Err(if is_full { LibraryError::DiskFull(folder) } else { failure(&said) });
+    }
+    // A program needs no metadata.
+    if let Some(program) = files.iter().find(|file| file.extension().is_none()) {
+        files = vec![program.clone()];
     }
     if files.is_empty() {
         return Err(LibraryError::Cargo(format!(

@@ -11,8 +11,8 @@ pub const POLARS: &str = "pillars_polars";
 /// A package of the workspace, and how cargo builds it.
 pub(crate) struct Goal {
     pub(crate) package: &'static str,
-    /// The name of the crate, if the package is a library.
-    pub(crate) crate_name: &'static str,
+    /// The name of the library's file, or of the program.
+    pub(crate) file: String,
     pub(crate) profile: &'static str,
     /// Cargo's subcommand and its arguments, except for the package and the profile.
     pub(crate) arguments: &'static [&'static str],
@@ -33,7 +33,7 @@ impl Goal {
     pub(crate) fn library() -> Self {
         Self {
             package: "pillars-course",
-            crate_name: CRATE,
+            file: System::HOST.library_name(CRATE),
             profile: "dev",
             arguments: &["rustc", "--lib", "--crate-type", "dylib", "--config", SETTINGS],
             flags: dynamic_flags().chain(["--cfg=pillars_kernel".to_owned()]).collect(),
@@ -58,7 +58,7 @@ impl Goal {
     pub(crate) fn polars(library_flags: Vec<String>) -> Self {
         Self {
             package: "pillars-polars",
-            crate_name: POLARS,
+            file: System::HOST.library_name(POLARS),
             profile: "cells",
             arguments: &["rustc", "--lib", "--crate-type", "dylib", "--no-default-features"],
             // The crate has optimisation level 0, so that cells share its instances of generics, but LLVM still optimises it.
@@ -85,6 +85,19 @@ impl Goal {
         }
     }
 
+    /// The converter for Parquet.
+    pub(crate) fn converter() -> Self {
+        Self {
+            package: "pillars-parquet",
+            file: "converter".to_owned(),
+            profile: "dev",
+            arguments: &["rustc", "--bin", "converter"],
+            flags: vec!["-Cstrip=symbols".to_owned()],
+            wrapper: None,
+            weights: &[],
+        }
+    }
+
     /// The same goal without optimisation, which builds faster. Tests use it.
     pub(crate) fn quick(self) -> Self {
         Self { profile: "quick", wrapper: None, ..self }
@@ -94,11 +107,6 @@ impl Goal {
     pub(crate) fn weight(&self, package: &str) -> f64 {
         let name = package.split(' ').next().unwrap_or_default();
         self.weights.iter().find(|(heavy, _)| *heavy == name).map_or(1.0, |(_, weight)| *weight)
-    }
-
-    /// The file name of the goal's dynamic library.
-    pub(crate) fn file(&self) -> String {
-        System::HOST.library_name(self.crate_name)
     }
 }
 

@@ -7,6 +7,7 @@
 //! library, and an old one is never used by mistake.
 
 mod cargo;
+mod converter;
 mod environment;
 mod error;
 mod fingerprint;
@@ -27,6 +28,7 @@ mod wrapper;
 use std::path::{Path, PathBuf};
 
 pub use cargo::{forget_outer, reports_full_disk};
+pub use converter::converter;
 pub use environment::Environment;
 pub use error::LibraryError;
 pub use manifest::{Manifest, hex};

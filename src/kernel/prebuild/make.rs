@@ -27,10 +27,8 @@ pub fn make(
     let latest = places::build_dir(&root)?.join(format!("{}-{}", goal.package, goal.profile));
     fingerprint::renew(&root, sources, &latest)?;
     let built = cargo::build(goal, &root, toolchain, report)?;
-    if !built.files.iter().any(|file| file.ends_with(goal.file())) {
-        return Err(LibraryError::Cargo(
-            "no error, but it did not create a dynamic library".to_owned(),
-        ));
+    if !built.files.iter().any(|file| file.ends_with(&goal.file)) {
+        return Err(LibraryError::Cargo(format!("no error, but it did not create {}", goal.file)));
     }
     if wanted(&root, toolchain, goal, sources)? != inputs {
         return Err(LibraryError::Changed);

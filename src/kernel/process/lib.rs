@@ -109,6 +109,7 @@ impl Child {
         command.env("RUST_BACKTRACE", "0");
         // By this variable, crates know that they can print rich output for a notebook.
         command.env("EVCXR_IS_RUNTIME", "1");
+        command.envs(std::env::current_exe().map(|program| (pillars_ipc::KERNEL, program)));
         pillars_unix::give_stack(&mut command, STACK);
         command.envs(toolchain.into_iter().flat_map(Toolchain::environment));
         surroundings.apply_to(&mut command);

@@ -31,3 +31,6 @@ pub const ALL_CLAIMS: &str = "PILLARS_ALL_CLAIMS";
 
 /// The media type of the result of a claim: its `sentence`, whether it `holds`, and what it has `found`.
 pub const CLAIM: &str = "application/vnd.pillars.claim+json";
+
+/// The environment variable that tells the process of the cells the path of the kernel's program.
+pub const KERNEL: &str = "PILLARS_KERNEL_PROGRAM";

@@ -33,6 +33,7 @@ jobs:
         with:
           path: |
             .pillars/home/cells
+            .pillars/home/converter
             .pillars/home/deps
             .pillars/home/library
             .pillars/home/polars
@@ -57,6 +58,7 @@ jobs:
         with:
           path: |
             .pillars/home/cells
+            .pillars/home/converter
             .pillars/home/deps
             .pillars/home/library
             .pillars/home/polars

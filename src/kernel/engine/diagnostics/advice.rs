@@ -122,7 +122,7 @@ pub fn advice(diagnostic: &Diagnostic, may_guess: bool) -> Option<String> {
         }
         "E0282" if message.contains("HashMap<") => WHICH_MAP,
         "E0282" if says("type annotations needed for `Vec") => WHICH_LIST,
-        "E0283" if says("`serde_json`") || says("`num_bigint`") => WHICH_RESULT,
+        "E0283" if says("`serde_json`") => WHICH_RESULT,
         "E0373" | "E0521" | "E0597" if is_closure_borrowed(diagnostic) => MOVE,
         "E0505" | "E0597" | "E0716" | "E0521" | "E0515" if says("'static") => CANNOT_OUTLIVE,
         "E0689" if says("specify a type for this binding") => WHICH_NUMBER,

@@ -86,6 +86,10 @@ pub(super) fn measured(
             panic!("PILLARS_PART must be a part such as 0/8, 1/8 or 7/8, but it is `{text}`; correct or unset it")
         })
     });
+    // Without the converter, stored points would look damaged, and be measured again.
+    if let Err(why) = parquet::converter() {
+        panic!("the sweep cannot use its parts until `pillars install` has succeeded: {why}");
+    }
     let name = name(label, series);
     // Nested sweeps must not store results: they measure different things at each outer point, but under the same name.
     let mut alone = |x| {
