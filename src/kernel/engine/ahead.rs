@@ -61,7 +61,7 @@ impl Ahead {
 }
 
 /// Updates the session's variables as if the program had run successfully.
-fn assume_success(session: &mut SessionState, program: &Program) {
+pub fn assume_success(session: &mut SessionState, program: &Program) {
     program.effect.apply(session, true);
     session.run += 1;
 }

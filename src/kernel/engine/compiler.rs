@@ -5,6 +5,7 @@ mod added;
 pub mod cache;
 pub mod diagnostic;
 mod edition;
+mod errand;
 mod frames;
 mod linker;
 pub mod mir_types;
@@ -23,6 +24,7 @@ use crate::parse::symbols::BEHIND_KEY;
 use crate::process::{functions, statics};
 use crate::scratch;
 use diagnostic::Diagnostic;
+pub use errand::Errand;
 pub use outcome::Failure;
 use outcome::{lines_with_needless_mut, warnings};
 use parking_lot::{Condvar, Mutex};
@@ -253,7 +255,7 @@ impl Compiler {
     /// Compiles with a rustc that was started in advance. Returns `None` if the source needs a new rustc: no waiting one
     /// fits, the errors may come from reading the source through `include!`, or the source gets a second try.
     fn by_waiting(&self, source: &Source) -> Option<Result<Made, Failure>> {
-        let waiting = self.pool.take(source)?;
+        let waiting = (!Errand::is_current()).then(|| self.pool.take(source))??;
         let begin = Instant::now();
         // Meanwhile, the next rustc starts on another processor.
         let (folder, output) = waiting.compile(source, || self.refill(source))?;
@@ -270,6 +272,9 @@ impl Compiler {
 
     /// Starts compilers in advance for the next source like this one.
     fn refill(&self, source: &Source) {
+        if Errand::is_current() {
+            return;
+        }
         self.pool.refill(source, self.work.path(), &|source, folder| {
             let mut rustc = self.command(source, folder, edition::NEW);
             rustc.arg(emit(source));
@@ -320,6 +325,9 @@ impl Compiler {
 
 impl Compile for Compiler {
     fn in_parallel(&self, count: usize, job: Job) -> Result<(), Failure> {
+        if Errand::is_current() {
+            return Ok(());
+        }
         let next = AtomicUsize::new(0);
         let work = || {
             let mut jobs = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed))

@@ -10,7 +10,7 @@ pub use crate::compiler::diagnostic::{Diagnostic, Level};
 use crate::compiler::CRATE_PREFIX;
 use crate::lines::Lines;
 use colour::coloured;
-use pillars_jupyter::{Cell, CellError, CellNumber};
+use pillars_jupyter::{Cell, CellError, CellNumber, Underline};
 
 /// The error of a cell that did not compile, from the compiler's diagnostics.
 pub fn compile_error(diagnostics: &[Diagnostic], lines: &Lines, cell: &Cell) -> CellError {
@@ -65,6 +65,43 @@ pub fn with_causes(
     CellError { ename: "CompileError", evalue, traceback }
 }
 
+/// The first errors that have a place in the cell, each with the `causes`, or else our advice, or else the compiler's.
+pub fn underlines(
+    errors: &[Diagnostic],
+    lines: &Lines,
+    cell: &Cell,
+    causes: &[String],
+) -> Vec<Underline> {
+    let underline = |error: &Diagnostic| {
+        let mut underline = render::underline(error, lines, cell)?;
+        let advice = upgrades::advice(error, &cell.code)
+            .map(str::to_owned)
+            .or_else(|| advice::advice(error, false));
+        if !causes.is_empty() {
+            underline.help = causes.to_vec();
+        } else if let Some(advice) = advice {
+            underline.help = vec![advice];
+        }
+        underline.message = without_crates(failed_assertion(error).unwrap_or(&underline.message));
+        underline.help.iter_mut().for_each(|help| *help = without_crates(help));
+        Some(underline)
+    };
+    errors
+        .iter()
+        .filter(|it| it.level == Level::Error && !is_of_showing(it))
+        .filter_map(underline)
+        .take(10)
+        .collect()
+}
+
+/// The sentence of a `const _: () = assert!(..)` that fails. Notebooks guard their parameters in this way.
+fn failed_assertion(error: &Diagnostic) -> Option<&str> {
+    error
+        .message
+        .strip_prefix("evaluation panicked: ")
+        .filter(|_| error.says("evaluation of `_` failed"))
+}
+
 /// The lines of the compiled source that a diagnostic points at.
 pub fn lines_pointed_at(diagnostic: &Diagnostic) -> impl Iterator<Item = usize> {
     diagnostic.spans.iter().map(|span| span.line_start)
@@ -72,7 +109,8 @@ pub fn lines_pointed_at(diagnostic: &Diagnostic) -> impl Iterator<Item = usize> 
 
 /// The code that `:explain` explains after these errors. The name of a lint is none.
 pub fn explained_code(errors: &[Diagnostic]) -> Option<&str> {
-    let first = errors.first().filter(|first| !is_of_showing(first));
+    let first =
+        errors.first().filter(|first| !is_of_showing(first) && failed_assertion(first).is_none());
     first.map(Diagnostic::code).filter(|code| code.starts_with('E'))
 }
 
@@ -92,6 +130,12 @@ fn shown(error: &Diagnostic, lines: &Lines, cell: &Cell, may_guess: bool) -> Sho
     if is_of_showing(error) {
         let (message, help) = cannot_show(&error.message, may_guess);
         return at_last_line(&message, &help, cell.number);
+    }
+    if let Some(sentence) = failed_assertion(error) {
+        return Shown {
+            headline: render::headline(error, lines),
+            text: format!("error: {sentence}\n"),
+        };
     }
     let mut text = without_crates(&render::rendered(error, lines, cell));
     if advice::mixes_numbers(&error.message) {

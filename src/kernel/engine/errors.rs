@@ -2,9 +2,9 @@
 
 use crate::compiler::Failure;
 use crate::definitions::{Definitions, Refused};
-use crate::diagnostics::{Diagnostic, relevant, with_causes};
+use crate::diagnostics::{Diagnostic, relevant, underlines, with_causes};
 use crate::session::SessionState;
-use pillars_jupyter::{Cell, CellError};
+use pillars_jupyter::{Cell, CellError, Underline};
 use std::collections::BTreeSet;
 
 /// Why a cell was not compiled.
@@ -13,11 +13,13 @@ pub struct Refusal {
     pub error: CellError,
     /// The compiler's errors that it shows.
     pub diagnostics: Vec<Diagnostic>,
+    /// Their places in the cell.
+    pub underlines: Vec<Underline>,
 }
 
 impl From<CellError> for Refusal {
     fn from(error: CellError) -> Self {
-        Self { error, diagnostics: vec![] }
+        Self { error, diagnostics: vec![], underlines: vec![] }
     }
 }
 
@@ -56,7 +58,7 @@ pub fn refusal(
         diagnostics.iter().take(1).flat_map(|it| it.message.split('`').skip(1).step_by(2));
     let set_aside = named.find_map(|name| definitions.waiting(name));
     error.traceback.extend(set_aside.map(|help| format!("help: {help}")));
-    Refusal { error, diagnostics }
+    Refusal { error, underlines: underlines(&diagnostics, &lines, cell, &causes), diagnostics }
 }
 
 /// Whether an error says that `name` is not a variable: the name is unknown, or refers to an item such as a function.

@@ -1,5 +1,6 @@
 //! The interpreter: compiles and runs each cell, and recovers the session if the process that runs cells dies.
 
+mod checking;
 mod closing;
 pub mod commands;
 mod evcxr_settings;
@@ -42,7 +43,7 @@ pub use load::{LeftOut, left_out, with_loaded};
 use notices::Notices;
 use pillars_jupyter::{
     Assistant, Cell, CellError, CellId, CellIo, CellNumber, CommMessage, Interpreter, Interrupter,
-    Language, Outlined, Stamps,
+    Language, Outlined, Stamps, Underlined,
 };
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -69,6 +70,8 @@ pub struct Rust {
     assistant: Arc<RustAssistant>,
     types: Arc<Types>,
     ahead: Ahead,
+    /// The check of an edited cell. Dropping it ends it.
+    checking: Option<checking::Checking>,
     notices: Notices,
     tests: testing::Tests,
     /// Whether somebody may type, and so ask for completions.
@@ -125,6 +128,7 @@ impl Rust {
             assistant,
             types,
             ahead: Ahead::default(),
+            checking: None,
             notices: Notices::default(),
             tests: testing::Tests::default(),
             is_interactive: true,
@@ -284,8 +288,7 @@ impl Rust {
             let Unprepared { refusal, notebook } = *unprepared;
             self.latest_error = explained_code(&refusal.diagnostics).map(str::to_owned);
             self.session.notebook = notebook;
-            self.warn(io);
-            refusal.error
+            self.explain_refusal(refusal.error, parts, io)
         })
     }
 
@@ -411,6 +414,7 @@ impl Interpreter for Rust {
     }
 
     fn execute(&mut self, cell: &Cell, io: &dyn CellIo) -> Result<(), CellError> {
+        self.checking = None;
         self.stopper.cell_begins();
         self.notices.clear(io);
         self.cell_number = cell.number;
@@ -459,11 +463,16 @@ impl Interpreter for Rust {
         self.session.needed_by(id)
     }
 
+    fn check(&mut self, cell: Outlined, answer: Underlined) {
+        self.begin_check(cell, answer);
+    }
+
     fn close(&mut self) {
         self.drop_variables();
     }
 
     fn comm(&mut self, message: &CommMessage, io: &dyn CellIo) -> Result<bool, CellError> {
+        self.checking = None;
         self.stopper.cell_begins();
         let taken = self.run_comm(message, io);
         match self.stopper.cell_ends() {

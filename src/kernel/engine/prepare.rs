@@ -59,7 +59,7 @@ pub fn prepare(
     let mut known = Knowledge { rerun: entry.rerun(parts, session), notes: vec![], settling: None };
     let syntax =
         if parts.has_errors { syntax_errors(cell, &session.names(), compiler) } else { Ok(()) };
-    let compiled = syntax.map_err(Refusal::from).and_then(|()| known.compile(job, session));
+    let compiled = syntax.and_then(|()| known.compile(job, session));
     match compiled {
         Ok(mut prepared) => {
             let program = prepared.plan.program.as_ref();
@@ -77,7 +77,12 @@ pub fn prepare(
         Err(mut refusal) => {
             let hints = habits::in_cell(&cell.code, &session.names());
             let hints = hints.iter().filter(|_| refusal.error.ename == "CompileError");
-            refusal.error.traceback.extend(hints.map(|hint| format!("help: {hint}")));
+            for hint in hints {
+                refusal.error.traceback.push(format!("help: {hint}"));
+                if let Some(first) = refusal.underlines.first_mut() {
+                    first.help.insert(0, hint.to_string());
+                }
+            }
             Err(Box::new(Unprepared { refusal, notebook: entry.refused(&known.rerun, session) }))
         }
     }

@@ -3,7 +3,8 @@
 use crate::compiler::QUICK;
 use crate::compiler::diagnostic::{Diagnostic, Level, Line, Span};
 use crate::compiler::{Compile as _, Compiler, Failure, Source};
-use crate::diagnostics::{compile_error, lines_pointed_at};
+use crate::diagnostics::{compile_error, lines_pointed_at, underlines};
+use crate::errors::Refusal;
 use crate::lines::Lines;
 use crate::parse::brackets::{self, Open, misquoted, unclosed};
 use crate::parse::directives::take_commands;
@@ -17,15 +18,15 @@ pub fn syntax_errors(
     cell: &Cell,
     variables: &BTreeSet<String>,
     compiler: &Compiler,
-) -> Result<(), CellError> {
+) -> Result<(), Refusal> {
     let code = crate::parse::without_commands(&cell.code);
     if let Some(deep) = crate::parse::nesting::in_cell(&code) {
         let place = format!("cell {}, line {}", cell.number, deep.line);
-        return Err(CellError::new("CompileError", format!("{deep} ({place})")));
+        return Err(CellError::new("CompileError", format!("{deep} ({place})")).into());
     }
     let own = |place: (usize, usize), message: &str, label: &str| {
         let lines = Lines::shifted("syntax.rs", 1, code.lines().count(), cell.number);
-        Err(compile_error(&[error_at(place, message, label, &code)], &lines, cell))
+        Err(refused(&[error_at(place, message, label, &code)], &lines, cell))
     };
     // Rustc would ask for a semicolon before the comment, and so make the mistake compile.
     let division = habits::in_cell(&code, variables).into_iter().find(habits::Habit::is_division);
@@ -60,7 +61,7 @@ pub fn syntax_errors(
     let mut errors = match compiler.diagnose(&source) {
         Ok(errors) => errors,
         Err(Failure::Rejected(errors)) => errors,
-        Err(Failure::Broken(error)) => return Err(error),
+        Err(Failure::Broken(error)) => return Err(error.into()),
     };
     // Syntax errors have no error code. The other errors are about names that other cells define.
     errors.retain(|error| error.code.is_none());
@@ -87,7 +88,14 @@ pub fn syntax_errors(
     }
     match errors.is_empty() {
         true => Ok(()),
-        false => Err(compile_error(&errors, &lines, cell)),
+        false => Err(refused(&errors, &lines, cell)),
+    }
+}
+
+fn refused(errors: &[Diagnostic], lines: &Lines, cell: &Cell) -> Refusal {
+    Refusal {
+        underlines: underlines(errors, lines, cell, &[]),
+        ..compile_error(errors, lines, cell).into()
     }
 }
 

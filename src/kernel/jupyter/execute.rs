@@ -185,16 +185,10 @@ impl Executor {
             let io = RequestIo::new(&self.kernel, request, self.number.count(), &self.requests);
             return self.interpreter.comm(&message, &io);
         }
-        let id = message.id.clone();
-        let taken = self.extension.take(message, request, &mut *self.interpreter);
-        if let Some(Some(answer)) = &taken {
-            self.kernel.iopub.send(
-                "comm_msg",
-                content::comm_msg(&id, answer.clone()),
-                &request.header,
-            );
-        }
-        Ok(taken.is_some())
+        let (id, iopub, header) =
+            (message.id.clone(), self.kernel.iopub.clone(), request.header.clone());
+        let answer = move |data| iopub.send("comm_msg", content::comm_msg(&id, data), &header);
+        Ok(self.extension.take(message, request, &mut *self.interpreter, answer).is_some())
     }
 
     fn is_overtaken(&self, request: &Message) -> bool {

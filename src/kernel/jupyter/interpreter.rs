@@ -54,6 +54,10 @@ pub trait Interpreter: Send + 'static {
         vec![id.clone()]
     }
 
+    /// Begins to look for errors in a cell of the outline, without running it. A check that has to give way to other work
+    /// gives no answer.
+    fn check(&mut self, _cell: Outlined, _answer: Underlined) {}
+
     /// Ends the session in good order. The kernel waits only a few seconds for this.
     fn close(&mut self) {}
 }
@@ -184,6 +188,22 @@ pub struct Outlined {
     /// Its present text.
     pub code: String,
 }
+
+/// An error in a cell that is being typed.
+#[derive(Clone, Debug, serde::Serialize)]
+pub struct Underline {
+    /// The line and the column of its start, from 0. Columns count units of UTF-16, as JavaScript does.
+    pub from: (usize, usize),
+    /// Those of its end.
+    pub to: (usize, usize),
+    /// What is wrong.
+    pub message: String,
+    /// How to mend it.
+    pub help: Vec<String>,
+}
+
+/// Takes the result of a check, on any thread.
+pub type Underlined = Box<dyn FnOnce(Vec<Underline>) + Send>;
 
 /// A cell that waits for its turn.
 #[derive(Clone, Debug)]

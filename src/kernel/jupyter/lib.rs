@@ -53,7 +53,8 @@ pub use client::{Client, ClientError, Incoming};
 pub use error::{StartError, WireError};
 pub use interpreter::{
     Assistant, Cell, CellError, CellId, CellIo, CommMessage, CommStep, Completeness, Completion,
-    Completions, Detail, Interpreter, Interrupter, Language, Media, Outlined, Stamps, Upcoming,
+    Completions, Detail, Interpreter, Interrupter, Language, Media, Outlined, Stamps, Underline,
+    Underlined, Upcoming,
 };
 pub use jupyter_protocol::{CodeMirrorMode, LanguageInfo};
 pub use logging::log_to;

@@ -9,6 +9,8 @@
 //! | the kernel | `{"ran": ID, "stamps": {ID: STAMP}}` | the stamp of a new output, for a page that sends stamps |
 //! | the extension | `{"needed_by": ID}` | a question |
 //! | the kernel | `{"run": [ID], "outdated": [ID], "failed": ID}` | the cells that bring this one up to date, in order, and the latest cell if it has failed |
+//! | the extension | `{"check": {"id": ID, "code": TEXT}}` | a cell has been edited |
+//! | the kernel | `{"checked": {"id": ID, "code": TEXT}, "errors": [UNDERLINE]}` | its errors, unless a cell or another check has begun meanwhile |
 
 use crate::interpreter::{CellId, CommMessage, CommStep, Interpreter, Outlined, Stamps};
 use crate::wire::Message;
@@ -33,6 +35,7 @@ pub fn cell_id(request: &Message) -> Option<CellId> {
 enum Request {
     Outline { notebook: String, cells: Vec<Outlined>, stamps: Option<Stamps> },
     Question { needed_by: String },
+    Check { check: Outlined },
 }
 
 /// The kernel's end of the extension's comms.
@@ -58,19 +61,20 @@ impl Extension {
             || self.comms.contains(&message.id)
     }
 
-    /// Takes a message. Returns `None` if its comm is refused, and else the answer, if there is one.
+    /// Takes a message. Returns `None` if its comm is refused.
     pub fn take(
         &mut self,
         message: CommMessage,
         request: &Message,
         interpreter: &mut dyn Interpreter,
-    ) -> Option<Option<Value>> {
+        answer: impl FnOnce(Value) + Send + 'static,
+    ) -> Option<()> {
         let client = request.header.get("session").cloned();
         self.clients.retain(|it| *it != client);
         self.clients.extend((message.step != CommStep::Close).then_some(client));
         self.comms.retain(|id| *id != message.id);
 
-        let answer = match serde_json::from_value(Value::Object(message.data)).ok()? {
+        match serde_json::from_value(Value::Object(message.data)).ok()? {
             Request::Outline { notebook, cells, stamps } => {
                 if *self.notebook.get_or_insert_with(|| notebook.clone()) != notebook {
                     return None;
@@ -83,17 +87,23 @@ impl Extension {
                 if let Some(stamps) = stamps.filter(|_| previous != self.speaker) {
                     interpreter.set_stamps(&stamps);
                 }
-                None
             }
             Request::Question { needed_by } => {
                 let run = interpreter.needed_by(&needed_by.into());
-                Some(
+                answer(
                     json!({ "run": run, "outdated": interpreter.outdated_cells(), "failed": self.failed }),
-                )
+                );
             }
-        };
+            Request::Check { check } => {
+                let checked = json!({ "id": check.id, "code": check.code });
+                interpreter.check(
+                    check,
+                    Box::new(move |errors| answer(json!({ "checked": checked, "errors": errors }))),
+                );
+            }
+        }
         self.comms.push(message.id);
-        Some(answer)
+        Some(())
     }
 
     /// Gives up the outline if a cell comes from a notebook that sends none, and then returns a sentence for its page. Unlike

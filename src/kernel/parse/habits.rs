@@ -11,6 +11,8 @@ const POWER: &str =
 const ELSE_IF: &str = "Python's `elif` is `else if` in Rust";
 const IMPORT: &str = "Rust has no `import`: write `use std::fs;` for the standard library, and `:dep NAME` for a crate; the library for cells needs neither";
 const FUNCTION: &str = "a function is written `fn double(x: f64) -> f64 { 2.0 * x }`";
+const LOOP: &str = "Python's `for n in range(25, 40):` is `for n in 25..40 { .. }` in Rust, with braces around the body";
+const BLOCK: &str = "in Rust, braces enclose the body of `if`, `while` and `for`, without a colon: `if x > 0 { .. }`";
 const LAMBDA: &str = "Python's `lambda x: 2 * x` is `|x| 2 * x` in Rust";
 const LOGIC: &str = "Python's `and`, `or` and `not` are `&&`, `||` and `!` in Rust";
 const COMPREHENSION: &str =
@@ -163,6 +165,20 @@ fn of_invalid(
         "help" if before.is_none() && kind(0) == Some(T!['(']) && kind(1) == Some(T![ident]) => {
             return Some(format!("for help, write `?{}`", after[1].text));
         }
+        "range"
+            if before.is_some_and(|it| it.kind == T![in])
+                && kind(0) == Some(T!['('])
+                && ends_in_colon(after) =>
+        {
+            LOOP
+        }
+        "if" | "while" | "for"
+            if before.is_none()
+                && ends_in_colon(after)
+                && after.get(2).is_none_or(|it| it.text != "range") =>
+        {
+            BLOCK
+        }
         "elif" => ELSE_IF,
         "import" | "from" if before.is_none() && is_before_name => IMPORT,
         "def" if is_before_name => FUNCTION,
@@ -175,6 +191,22 @@ fn of_invalid(
         _ => return None,
     };
     Some(hint.to_owned())
+}
+
+/// Whether the head of a block ends in a single colon, outside of brackets.
+fn ends_in_colon(head: &[Token]) -> bool {
+    let mut depth = 0;
+    for (at, token) in head.iter().enumerate() {
+        let is_colon = |at: usize| head.get(at).is_some_and(|it| it.kind == T![:]);
+        match token.kind {
+            T!['('] | T!['['] => depth += 1,
+            T![')'] | T![']'] => depth -= 1,
+            T!['{'] | T![;] => return false,
+            T![:] if depth == 0 && at > 0 && !is_colon(at - 1) && !is_colon(at + 1) => return true,
+            _ => {}
+        }
+    }
+    false
 }
 
 /// Whether a string has a hole such as `{x:.2f}`.

@@ -4,7 +4,7 @@
 use super::diagnostic::Diagnostic;
 use super::outcome::{Failure, LINTS, Reports, UNUSED_MUT, parse_output};
 use super::source::{DIAGNOSTICS_HEADER, HEADER, IDENTITY, Import, LIBRARY, Source};
-use super::{Compiler, RUNS, broken, edition, frames};
+use super::{Compiler, Errand, RUNS, broken, edition, frames};
 use pillars_deps::aliases::is_alias;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
@@ -96,6 +96,9 @@ impl Compiler {
     fn output(&self, rustc: &mut Command) -> std::io::Result<Output> {
         let (process, this) = (rustc.spawn()?, thread::current().id());
         self.running.lock().insert(this, process.id());
+        if Errand::is_cancelled() {
+            self.stop(this);
+        }
         let output = process.wait_with_output();
         self.running.lock().remove(&this);
         output

@@ -8,6 +8,7 @@ const CANNOT_OUTLIVE: &str = "this variable cannot hold a reference to another o
 (`.clone()`, `.to_owned()`), write `move` before a closure, or define the variable in this cell";
 const MAKE_MUTABLE: &str =
     "to change a variable of an earlier cell, first write `let mut name = name;`";
+const LET_OR_MUTABLE: &str = "put `let` before the name to define it anew; to change a variable of an earlier cell, first write `let mut name = name;`";
 const ONE_TYPE: &str = "convert one of the numbers, so that both have the same type: `x as f64` \
 makes a floating-point number, `x as usize` an integer";
 const NO_ORDER: &str = "for floating-point numbers, write `a.max(b)` to get the larger one, and \
@@ -37,6 +38,7 @@ const POWER: &str = "in Rust, `x ** 2` is `x.powi(2)`, or `x.pow(2)` for integer
 const CARET: &str = "`^` is the exclusive or of bits; for a power, write `f64::powf(2.0, 3.0)`, \
 or `f64::powi(2.0, 3)` if the exponent is an integer";
 const DECIMAL_POINT: &str = "write a decimal number with a point, as in `0.5`";
+const MEAN: &str = "an `Estimate` is a mean with its confidence interval; calculate with its `.mean`, as in `wait.mean * 10.0`";
 const JSON: &str = "write `use pillars::serde_json;` to use this crate";
 /// For a data frame that `compiler/frames.rs` cannot wrap, such as one in a macro of another cell.
 const TO_TABLE: &str = "write `Table::from(frame)` to convert the data frame to a table";
@@ -93,6 +95,7 @@ const MODULES: [&str; 12] = [
 /// for a decimal comma.
 pub fn overrules(diagnostic: &Diagnostic, suggestion: &str) -> bool {
     suggestion.contains("like `f32`")
+        || is_pythons_print(diagnostic)
         || diagnostic.code() == "E0061" && has_decimal_comma(diagnostic)
 }
 
@@ -115,6 +118,8 @@ pub fn advice(diagnostic: &Diagnostic, may_guess: bool) -> Option<String> {
         }
         "" | "E0061" | "E0308" if has_decimal_comma(diagnostic) => DECIMAL_POINT,
         "E0277" | "E0369" if message.contains(" ^ ") && (says("float}") || says("f64")) => CARET,
+        "E0277" | "E0369" | "E0605" if is_number_wanted(message) => MEAN,
+        "E0423" if is_pythons_print(diagnostic) => return python("print"),
         "E0070" => {
             let mut texts = parts(diagnostic).map(|(_, text, _)| text);
             let name = texts.find(|text| is_name(text) && text.contains(char::is_lowercase))?;
@@ -128,7 +133,8 @@ pub fn advice(diagnostic: &Diagnostic, may_guess: bool) -> Option<String> {
         "E0689" if says("specify a type for this binding") => WHICH_NUMBER,
         "E0689" => NAME_FIRST,
         // rustc suggests adding `mut` to a generated line, which the user cannot edit.
-        "E0384" | "E0594" | "E0596" if diagnostic.all_spans().any(is_taken) => MAKE_MUTABLE,
+        "E0384" if diagnostic.all_spans().any(is_taken) => LET_OR_MUTABLE,
+        "E0594" | "E0596" if diagnostic.all_spans().any(is_taken) => MAKE_MUTABLE,
         // If only a `*` is missing, the numbers have the same type.
         "E0277" if mixes_numbers(message) && !says("consider dereferencing") => ONE_TYPE,
         "E0277" if says("Ord` is not implemented for `f64`") || says("{float}: Ord") => NO_ORDER,
@@ -202,6 +208,20 @@ pub fn advice(diagnostic: &Diagnostic, may_guess: bool) -> Option<String> {
         _ => return None,
     };
     Some(advice.to_owned())
+}
+
+/// The compiler would suggest `print!(x)`, which lacks a format string.
+fn is_pythons_print(diagnostic: &Diagnostic) -> bool {
+    diagnostic.code() == "E0423" && matches!(diagnostic.subject(), Some("print"))
+}
+
+/// Whether a message is about arithmetic, a comparison or a cast with an `Estimate`.
+fn is_number_wanted(message: &str) -> bool {
+    let mut types = message.split('`').skip(1).step_by(2);
+    types.any(|it| it.trim_start_matches('&').rsplit("::").next() == Some("Estimate"))
+        && ["cannot ", "can't compare", "binary operation", "non-primitive cast"]
+            .iter()
+            .any(|it| message.starts_with(it))
 }
 
 fn python(name: &str) -> Option<String> {

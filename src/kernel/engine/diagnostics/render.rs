@@ -5,7 +5,7 @@ use crate::compiler::CRATE_PREFIX;
 use crate::compiler::diagnostic::{self, Diagnostic};
 use crate::lines::{Lines, Place};
 use annotate_snippets::{AnnotationKind, Group, Level, Patch, Renderer, Snippet};
-use pillars_jupyter::Cell;
+use pillars_jupyter::{Cell, Underline};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -70,6 +70,36 @@ pub fn rendered(report: &Diagnostic, lines: &Lines, cell: &Cell) -> String {
     groups.insert(0, main);
     let text = Renderer::plain().render(&groups);
     text.trim_end().lines().map(|line| with_words(line) + "\n").collect()
+}
+
+/// The place of an error in the cell, if it has one there, with the compiler's words.
+pub fn underline(report: &Diagnostic, lines: &Lines, cell: &Cell) -> Option<Underline> {
+    let span = spans(report, lines).into_iter().find(|it| {
+        it.is_primary && matches!(it.place, Place::Cell(number, _) if number == cell.number)
+    })?;
+    let Range { start, end } = Source::new(&[&span], cell).range(&span);
+    let [from, to] = [start, end].map(|offset| {
+        let before = &cell.code[..offset];
+        (
+            before.matches('\n').count(),
+            before.rsplit('\n').next().unwrap_or_default().encode_utf16().count(),
+        )
+    });
+
+    let label =
+        span.label.filter(|it| !it.starts_with("not found") && !report.message.contains(it));
+    let message = label.map_or(report.message.clone(), |it| format!("{}: {it}", report.message));
+    let helps = report
+        .children
+        .iter()
+        .filter(|it| it.level == diagnostic::Level::Help && report.prints(it));
+    let help = helps.take(1).map(|help| {
+        match help.suggestions().map(str::trim).find(|it| !it.is_empty()) {
+            Some(code) => format!("{}: `{code}`", help.message),
+            None => help.message.clone(),
+        }
+    });
+    Some(Underline { from, to, message: message.replace(PRELUDE, ""), help: help.collect() })
 }
 
 /// Rewrites `--> cell 3:2:7` as `--> cell 3, line 2`.

@@ -19,8 +19,8 @@ const WIDTH: usize = 400;
 
 /// How the message of a false claim begins, and what the reader is told below it.
 const CLAIM: &str = "claim failed: ";
-const AFTER_CLAIM: &str = "The sentence is not true of the code as it now stands. If you have changed that code, this is the \
-                           result of your experiment; restore it and run its cell again to go on.";
+const AFTER_CLAIM: &str = "The text describes the code and the settings as they were written. If you have changed them, it \
+    describes other settings than yours, and this is a result of your experiment: read on, or restore them.";
 
 /// Maps a line of a compiled source, or a call stack in that form, to the line that the user wrote.
 pub(super) fn place_of(

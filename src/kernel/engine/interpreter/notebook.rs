@@ -41,6 +41,25 @@ impl Rust {
         self.session.notebook.failed(&id, ["Interrupted", "NotReady"].contains(&error.ename));
     }
 
+    /// The error of a cell that does not compile. If cells above must run first, the compiler's errors would only mislead.
+    pub(super) fn explain_refusal(
+        &mut self,
+        mut error: CellError,
+        parts: &Split,
+        io: &dyn CellIo,
+    ) -> CellError {
+        let notebook = &mut self.session.notebook;
+        match notebook.prerequisites.take().filter(|_| notebook.warning.is_some()) {
+            Some(needed) if error.ename == "CompileError" && !parts.has_errors => {
+                notebook.warning = None;
+                io.display(needed.media(), None);
+                error.traceback = vec![needed.sentence];
+            }
+            _ => self.warn(io),
+        }
+        error
+    }
+
     /// Shows the line about the stale values that the cell uses. Unlike a notice, it stays with the outputs that it is about.
     pub(super) fn warn(&mut self, io: &dyn CellIo) {
         match self.session.notebook.warning.take() {

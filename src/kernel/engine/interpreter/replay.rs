@@ -194,6 +194,7 @@ impl Attempt<'_> {
             needs: run.needs.clone(),
             library: run.library.clone(),
             origin: run.origin.clone(),
+            id: None,
             again: true,
             hash_key: run.outcome.hash_key,
         };

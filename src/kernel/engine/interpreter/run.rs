@@ -101,6 +101,7 @@ impl Rust {
             needs: program.needs.clone(),
             library: program.library.clone(),
             origin: self.origin.clone(),
+            id: io.cell_id().map(|id| id.to_string()),
             again: false,
             hash_key: None,
         };

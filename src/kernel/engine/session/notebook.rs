@@ -34,7 +34,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 pub use text::{Findings, Text};
 use text::{Known, tokens_of};
-pub use warning::Warning;
+pub use warning::{Prerequisites, Warning};
 
 /// The notebook.
 #[derive(Clone, Debug, Default)]
@@ -66,6 +66,8 @@ pub struct Notebook {
     /// The warning about the running cell, and the run that it replaces, until the interpreter takes them.
     pub warning: Option<Warning>,
     pub replaced: Option<CellNumber>,
+    /// Set with the warning, if cells above must run first.
+    pub prerequisites: Option<Prerequisites>,
     memo: Memo,
 }
 
@@ -118,6 +120,11 @@ struct Ending {
 impl Notebook {
     fn index(&self, id: &CellId) -> Option<usize> {
         self.places.iter().position(|place| place.id == *id)
+    }
+
+    /// The code of a cell.
+    pub fn source(&self, id: &CellId) -> Option<String> {
+        Some(self.places[self.index(id)?].text.source.clone())
     }
 
     /// Whether the client sends outlines.

@@ -19,16 +19,16 @@ pub(crate) struct Rejection {
     /// Whether two types do not fit.
     pub is_mismatch: bool,
     /// The rejected draft, or the finished message.
-    of: Result<Draft, CellError>,
+    of: Result<Draft, Refusal>,
 }
 
 impl From<Refusal> for Box<Rejection> {
-    fn from(Refusal { error, diagnostics }: Refusal) -> Self {
+    fn from(refusal: Refusal) -> Self {
         Self::new(Rejection {
-            errors: diagnostics,
+            errors: refusal.diagnostics.clone(),
             unsettled: None,
             is_mismatch: false,
-            of: Err(error),
+            of: Err(refusal),
         })
     }
 }
@@ -53,7 +53,7 @@ impl Rejection {
         match self.of {
             Ok(Draft { session, steps, facts, .. }) => Attempt::new(job, &steps, &session, facts)
                 .map_or_else(|refusal| refusal, |attempt| attempt.explain(self.errors)),
-            Err(error) => Refusal { error, diagnostics: self.errors },
+            Err(refusal) => refusal,
         }
     }
 }
@@ -90,7 +90,7 @@ impl Attempt<'_> {
         let refused =
             Refused { failure: Failure::Rejected(errors), lines: text.lines.of_file(&file) };
         let mut refusal = refusal(refused, self.job.cell, self.session, &BTreeSet::new());
-        let Refusal { error, diagnostics } = &mut refusal;
+        let Refusal { error, diagnostics, .. } = &mut refusal;
         for variable in &layout.used {
             let name = &variable.id.name;
             let older = self.session.definitions.older_name(&variable.type_name);

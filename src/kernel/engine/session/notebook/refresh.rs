@@ -44,12 +44,16 @@ impl Notebook {
         let text = self.text(place);
         let own = text.statements.iter().flat_map(|(_, it)| it.uses.iter().chain(&it.flow.calls));
         let mut words = own.chain(expected.played.units.values().flat_map(|unit| unit.mentions()));
+        // The notebook may have a `Command` or a `save` of its own, whose words count instead.
+        let is_own = |word: &String| {
+            expected.played.units.values().any(|it| !it.is_import && it.key == *word)
+        };
         let is_unwatched = !text.statements.is_empty() && !self.has_compiled(place);
 
         text.has_command(":once")
             || text.commands.iter().any(|command| command.starts_with('!'))
             || self.outputs.with_effects.contains(&place.id)
-            || is_unwatched && words.any(|word| EFFECTS.contains(&word.as_str()))
+            || is_unwatched && words.any(|word| EFFECTS.contains(&word.as_str()) && !is_own(word))
     }
 
     /// The notice about the cells that the command has left out, if the running cell is its goal.

@@ -225,7 +225,14 @@ impl Rerun {
 
     /// Gives up what may have caused these errors. Returns `false` if there is nothing.
     pub fn relax(&mut self, errors: &[Diagnostic], session: &SessionState) -> bool {
-        let named: BTreeSet<String> = errors.iter().flat_map(|it| it.names()).collect();
+        let mut named: BTreeSet<String> = errors.iter().flat_map(|it| it.names()).collect();
+        // An assignment that lacks its `let` would only fail in another way with the old variable.
+        for error in errors.iter().filter(|it| it.says("introduce a new binding")) {
+            named.retain(|name| {
+                error.subject() != Some(name)
+                    || session.variables.get(name).is_none_or(|it| it.mutable)
+            });
+        }
         let named = if self.is_strict { BTreeSet::new() } else { named };
         let Self { hidden, withheld, replacing: Replacing { leftovers, .. }, .. } = self;
         let before = hidden.len() + withheld.len() + leftovers.len();

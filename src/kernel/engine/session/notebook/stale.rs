@@ -7,7 +7,7 @@
 use super::Notebook;
 use super::expected::Expected;
 use super::making::{Evidence, Making, Played};
-use super::warning::{Warning, some_names};
+use super::warning::{Prerequisites, Warning, some_names};
 use crate::definitions::units::{Digest, Unit};
 use crate::session::SessionState;
 use pillars_jupyter::CellId;
@@ -127,6 +127,8 @@ struct Findings {
     /// For each predicate in the singular and the plural, the names of which it is true.
     others: BTreeMap<([&'static str; 2], Warning), Names>,
     undefined: Names,
+    /// The cells from which names are missing.
+    awaited: BTreeSet<usize>,
     /// The names that come from the wrong cell.
     flaws: Names,
     /// Without an outline: the values to make again, and further cells to run.
@@ -265,6 +267,19 @@ impl SessionState {
                 found.add(&unit.name, KEPT, format!("cell {cell}, until you correct that").into());
             }
         }
+        let mut earlier =
+            found.awaited.iter().filter_map(|at| notebook.runs.get(&notebook.places[*at].id));
+        let sentence = match earlier.clone().find(|it| it.has_failed) {
+            Some(failed) => {
+                Some(format!("This cell needs cell {}, which has failed.", failed.number))
+            }
+            // A cell that has run may have lost its variable to a move, which the compiler's error explains.
+            None if found.awaited.is_empty() || earlier.next().is_some() => None,
+            None => Some("This cell needs cells above it that have not run yet.".to_owned()),
+        };
+        notebook.prerequisites =
+            sentence.map(|sentence| Prerequisites { sentence, of: id.clone() });
+
         let flaws = std::mem::take(&mut found.flaws);
         let mut clauses = found.clauses(notebook.has_outline());
         let cells: Vec<usize> = cells.into_iter().filter(|it| *it != at).collect();
@@ -289,6 +304,7 @@ impl SessionState {
                 // Other inputs are missing only because these are.
                 if expected.played.named.contains(name) {
                     found.add(name, MISSING, notebook.cells(&[source]));
+                    found.awaited.insert(source);
                 }
                 continue;
             };
@@ -322,6 +338,7 @@ impl SessionState {
             let Some(source) = notebook.source_of_unit(at, *unit) else { continue };
             let Some(other) = present.get(key) else {
                 found.add(name, MISSING, notebook.cells(&[source]));
+                found.awaited.insert(source);
                 continue;
             };
             let compiler = notebook.compiled.get(other).and_then(|id| notebook.index(id));

@@ -46,15 +46,35 @@ impl Warning {
 
     /// An output with the links, in the colours of standard error.
     pub fn media(&self) -> Media {
+        Media::plain(self.plain())
+            .with("text/html", format!("<pre class=\"pillars-stale\">{}</pre>", self.html()))
+    }
+
+    fn html(&self) -> String {
         let escaped =
             |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;");
         let part = |(text, link): &(String, Option<String>)| match link {
             Some(link) => format!("<a href=\"{}\">{}</a>", escaped(link), escaped(text)),
             None => escaped(text),
         };
-        let html: String = self.0.iter().map(part).collect();
-        Media::plain(self.plain())
-            .with("text/html", format!("<pre class=\"pillars-stale\">{html}</pre>"))
+        self.0.iter().map(part).collect()
+    }
+}
+
+/// What a cell shows in place of its errors, if it lacks the names of cells above it.
+#[derive(Clone, Debug)]
+pub struct Prerequisites {
+    pub sentence: String,
+    pub(super) of: CellId,
+}
+
+impl Prerequisites {
+    /// The sentence, and a link that the extension makes a button.
+    pub fn media(&self) -> Media {
+        let line = Warning::from(format!("{} ", self.sentence))
+            .and(Warning::running("Run what this cell needs", &self.of));
+        Media::plain(&self.sentence)
+            .with("text/html", format!("<p class=\"pillars-needs\">{}</p>", line.html()))
     }
 }
 
