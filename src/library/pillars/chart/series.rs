@@ -46,7 +46,15 @@ pub fn draw<DB: Canvas>(
         let (colour, parts) = match series.kind {
             Kind::Band => (look.colour.mix(0.25), vec![&series.points[..]]),
             Kind::Area(colour) => {
-                (colour.into(), series.points.split(|it| it.bar == 0.0).collect())
+                // A stretch without height would still be drawn as a line.
+                let has_area = |one: &Point, next: &Point| {
+                    let flat = [one, next].iter().filter(|it| it.bar == 0.0).count();
+                    flat == 0 || flat == 1 && one.x != next.x
+                };
+                (
+                    colour.into(),
+                    series.points.chunk_by(has_area).filter(|it| it.len() > 1).collect(),
+                )
             }
             _ => continue,
         };

@@ -19,6 +19,8 @@ pub use controls::{Choice, Control, Controls, Slider, Steps, choice, slider};
 pub use explore::explore;
 pub use live::LiveView;
 pub use play::Play;
+#[cfg(unix)]
+pub(crate) use play::kept::begin_cell;
 #[doc(hidden)]
 pub use play::page;
 

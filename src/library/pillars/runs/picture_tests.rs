@@ -214,3 +214,41 @@ fn the_data_of_a_diagram_makes_a_film_too() {
 fn an_empty_period_is_refused() {
     Stepper::of("", &election(3).replay(TWO_LEADERS)).during(20.0..30.0);
 }
+
+crate::data! {
+    enum Note { Unused, Read, Write }
+    struct Forgetful;
+}
+
+/// Answers each read with nil, and tells node 1 of each call.
+impl Actor for Forgetful {
+    type Object = RegisterSpec;
+    type Message = Note;
+
+    fn on_request(&mut self, id: Request, call: RegisterCall, cx: &mut Context<Self>) {
+        let reads = call == RegisterCall::Read;
+        cx.send(1, if reads { Note::Read } else { Note::Write });
+        cx.highlight("quorum", [cx.node(), 1, 99]);
+        cx.reply(id, if reads { RegisterReply::Value(None) } else { RegisterReply::Written });
+    }
+
+    fn on_message(&mut self, _: usize, _: Note, _: &mut Context<Self>) {}
+}
+
+#[test]
+fn symbols_stay_quorums_overlap_and_only_a_wrong_answer_is_marked() {
+    let (write, read) = (
+        "node 0 gets request 0 from client 0: write 1",
+        "node 2 gets request 2 from client 2: read",
+    );
+    let system = System::of(3, |_| Forgetful);
+    let game = system.clone().consistency(Consistency::Unchecked).goal("none", |_, _| false);
+    for system in [system, game] {
+        let [stale, fresh] =
+            [[write, read], [read, write]].map(|it| at_end(&system.replay(&it.join("\n"))));
+        assert!(stale.kinds == ["", "Read", "Write"] && fresh.kinds == stale.kinds);
+        assert!(stale.state(4, 2).tone.is_some() && fresh.state(4, 2).tone.is_none());
+        let words = "quorum of node 2: node 1, node 2. Shared with the one above: node 1";
+        assert_eq!(stale.steps[2].highlights[1].words, words);
+    }
+}

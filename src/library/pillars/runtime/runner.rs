@@ -63,7 +63,8 @@ fn run(Request { run, job }: Request) -> Result<(), String> {
     });
     effects::begin_run(run);
     let (needs, library, replacements, origin, again, hash_key) = match job {
-        Job::Cell { needs, library, replacements, origin, again, hash_key } => {
+        Job::Cell { needs, library, replacements, origin, id, again, hash_key } => {
+            crate::interact::begin_cell(id);
             (needs, library, replacements, origin, again, hash_key)
         }
         Job::AllowEffects(runs) => {

@@ -33,8 +33,8 @@ pub(super) type Breach = (&'static str, String);
 /// Checks a replica's own properties after a step of a node. It remembers the earlier steps of its run.
 pub(super) type Monitor = Box<dyn FnMut(usize, &[Node]) -> Option<Breach>>;
 
-/// A condition on the nodes and on the clients' history.
-type Test = dyn Fn(&States, &Ledger) -> bool + Send + Sync;
+/// A function of the nodes and of the clients' history.
+type Test<T = bool> = dyn Fn(&States, &Ledger) -> T + Send + Sync;
 
 #[derive(Clone)]
 pub(super) struct Goal {
@@ -63,6 +63,7 @@ pub(super) struct Design {
     pub step_invariants: Vec<(&'static str, StepCondition)>,
     pub promises: Promises<&'static str, Condition>,
     pub goal: Option<Goal>,
+    pub explanation: Option<Arc<Test<String>>>,
     pub answers_every_call: bool,
     /// Whether a level of liveness has been chosen that requires progress.
     pub states_liveness: bool,

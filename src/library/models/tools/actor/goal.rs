@@ -40,6 +40,18 @@ impl<O: Service> System<O> {
         Arc::make_mut(&mut self.design).goal = Some(goal);
         self
     }
+
+    /// Adds a sentence to the verdict on the [`goal`](System::goal): why it is reached, what is still
+    /// missing, or why it cannot be reached. The function gets the same as the goal's condition.
+    #[must_use]
+    pub fn explain_goal(
+        mut self,
+        why: impl Fn(&States, &History<O::Call, O::Reply>) -> String + Send + Sync + 'static,
+    ) -> Self {
+        let why = move |nodes: &States, ledger: &Ledger| why(nodes, &history::<O>(ledger));
+        Arc::make_mut(&mut self.design).explanation = Some(Arc::new(why));
+        self
+    }
 }
 
 impl Replay {

@@ -11,6 +11,7 @@ mod examined;
 mod fuzzed;
 mod gaps;
 mod goal;
+mod highlights;
 mod independence;
 mod interface;
 mod io;

@@ -1,5 +1,6 @@
 //! The record of a run without time, for its moving picture.
 
+use super::highlights::Collector;
 use super::ledger::Entry;
 use super::links::Fate;
 use super::replay::Replay;
@@ -8,6 +9,7 @@ use super::value::Value;
 use super::views::StepView;
 use super::world::World;
 use crate::cluster::{Cause, Countdown, Moment, Recording, Sent};
+use crate::fuzz::Consistency;
 
 impl Replay {
     /// The record for the moving picture of the run. Its times are the numbers of the steps. The
@@ -17,13 +19,16 @@ impl Replay {
         let nodes_are_clients = self.design.policy.has_client_nodes();
         let mut recording = Recording { nodes, nodes_are_clients, ..Recording::default() };
         let (mut steps, mut flying, mut entries) = (self.steps.iter(), vec![], 0);
+        let (highlights, promised) = (Collector::begin(), self.design.fuzzer.consistency);
+        let mut seeks_anomaly = self.design.goal.is_some() && promised == Consistency::Unchecked;
         self.design.visit(&self.steps, &self.lines, outlined, &mut |world, view, letter| {
             let Some(step) = steps.next() else { return };
             let sent: Vec<usize> = (recording.messages.len()..world.letters.len()).collect();
             for letter in &world.letters[recording.messages.len()..] {
                 let label = world.nodes[letter.from].program.message_label(&letter.message);
                 let (from, to, text) = (letter.from, letter.to, letter.text().to_owned());
-                recording.messages.push(Sent { from, to, text, label });
+                let variant = Some(letter.message.variant());
+                recording.messages.push(Sent { from, to, text, label, variant });
             }
             // On a FIFO link, a message that arrives makes the earlier ones lost.
             let fate = |at: &usize| world.letters[*at].fate;
@@ -36,14 +41,21 @@ impl Replay {
             }
             let answers =
                 answers(world, std::mem::replace(&mut entries, world.ledger.entries.len()));
+            let admitted = || self.design.object.admits(Consistency::Linearizable, &world.ledger);
+            let is_anomaly =
+                seeks_anomaly && !answers.is_empty() && matches!(admitted(), Ok(false));
+            seeks_anomaly &= !is_anomaly;
             recording.moments.push(Moment {
                 sent,
                 lost,
                 answers,
+                highlights: highlights.take(),
+                is_anomaly,
                 ..moment(world, step, view, letter)
             });
         });
         if let Some((broken, last)) = self.broken().zip(recording.moments.last_mut()) {
+            last.is_anomaly |= promised.is_safety() && broken.property == promised.name();
             last.alarms.push(format!("✗ This breaks “{}”", broken.property));
         }
         recording

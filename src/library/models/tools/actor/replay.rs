@@ -309,9 +309,12 @@ impl Replay {
             true => "The run".to_owned(),
             false => format!("Step {}", self.steps().len()),
         };
-        let goal = self.goal().map(|goal| match self.reaches_goal() {
-            true => format!("The goal “{goal}” is reached."),
-            false => format!("The goal “{goal}” is not reached yet."),
+        let why = self.design.explanation.as_ref().map(|why| why(&self.states(), &self.ledger));
+        let goal = self.goal().map(|goal| match (self.reaches_goal(), why) {
+            (true, None) => format!("The goal “{goal}” is reached."),
+            (false, None) => format!("The goal “{goal}” is not reached yet."),
+            (true, Some(why)) => format!("The goal “{goal}” is reached. {why}"),
+            (false, Some(why)) => format!("The goal “{goal}” is not reached. {why}"),
         });
         let trouble = match (&self.broken, &self.stopped) {
             (Some(Broken { property, what, .. }), _) => {

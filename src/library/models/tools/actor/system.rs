@@ -132,6 +132,7 @@ impl<O: Service> System<O> {
             step_invariants: vec![],
             promises: Promises::default(),
             goal: None,
+            explanation: None,
             answers_every_call: false,
             states_liveness: false,
             monitor: None,

@@ -42,6 +42,11 @@ pub struct Moment {
     pub alarms: Vec<String>,
     /// Further lines for a reader who wants all details, such as writes and printed text.
     pub details: Vec<String>,
+    /// The named sets of nodes that the handler has highlighted.
+    pub highlights: Vec<(String, Vec<usize>)>,
+    /// Whether its answers are the first that break the promised consistency. In a game without such a
+    /// promise, they are the first that are not linearizable.
+    pub is_anomaly: bool,
 }
 
 /// What happens in a [`Moment`].
@@ -87,6 +92,8 @@ pub struct Sent {
     pub text: String,
     /// The label that the protocol gives it, which may be empty.
     pub label: String,
+    /// The number of its variant in the enum of messages, if that is known.
+    pub variant: Option<u64>,
 }
 
 /// A timer that is set.

@@ -23,7 +23,7 @@ impl Recording {
         let (mut all, mut messages) = (Vec::<(Moment, Option<Change>)>::new(), vec![]);
         for (number, it) in drawn.messages.iter().enumerate() {
             let (text, label) = (it.label.clone(), it.label.clone());
-            messages.push(Sent { from: it.from, to: it.to, text, label });
+            messages.push(Sent { from: it.from, to: it.to, text, label, variant: None });
             all.push((Moment { sent: vec![number], ..at(it.sent, it.from, Cause::Unknown) }, None));
             let loss = |time| Moment { lost: vec![number], ..at(time, it.to, Cause::Unknown) };
             let arrival = |time| at(time, it.to, Cause::Arrival(number));

@@ -45,7 +45,25 @@ fn causes(film: &Film, looping: Option<usize>) -> BTreeSet<usize> {
             open.extend((1..step).rfind(|it| !film.steps[*it].told.lanes.is_disjoint(&told.lanes)));
         }
     }
+    causes.extend(commitments(film));
     causes
+}
+
+/// What a later step may contradict, however long ago it was: the latest answer to a client, and for each node the step
+/// that first committed an entry which this node now lacks.
+fn commitments(film: &Film) -> Vec<usize> {
+    let last = film.steps.len() - 1;
+    let is_lacked_by = |own: &State, other: &State| {
+        let committed = (other.skipped..).zip(&other.entries).filter(|it| it.1.is_committed);
+        committed.filter(|it| it.0 >= own.skipped).any(|(at, entry)| {
+            own.entries.get(at - own.skipped).is_none_or(|it| it.term != entry.term)
+        })
+    };
+    let commits = (0..film.lanes.nodes.len()).filter_map(|lane| {
+        let own = film.state(lane, last);
+        (1..last).find(|step| film.steps[*step].states.values().any(|it| is_lacked_by(own, it)))
+    });
+    commits.chain((1..last).rfind(|step| !film.steps[*step].told.answered.is_empty())).collect()
 }
 
 /// The steps that have given a node its last state: those in which each part of its card, or else its log, has last changed.

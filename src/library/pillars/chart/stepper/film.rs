@@ -1,10 +1,11 @@
 //! The film of a run: for each step what changes, and for each message the steps between which it travels.
 
 use super::Stepper;
+use super::highlights::{Highlight, Highlights};
 use super::lanes::{Lanes, MOST_NODES};
 use super::names::{Kinds, LABEL};
 use super::sentences::{Change, Told, tell};
-use super::states::{Cards, State};
+use super::states::{Cards, State, Tone};
 use super::steps::steps;
 use crate::text::{counted, cut, printable};
 use pillars_models::tools::cluster::{Cause, Moment, Recording};
@@ -43,6 +44,8 @@ pub struct Step {
     pub states: BTreeMap<usize, State>,
     /// The links that are cut from this step on, if they change.
     pub cut: Option<Vec<(usize, usize)>>,
+    /// The sets that are seen from this step on, if they change.
+    pub highlights: Vec<Highlight>,
     pub told: Told,
     pub details: Vec<String>,
     /// Whether it is among the steps that explain a failure.
@@ -169,6 +172,7 @@ struct Camera<'a> {
     lanes: &'a Lanes,
     kinds: Kinds<'a>,
     cards: Cards<'a>,
+    highlights: Highlights<'a>,
     /// For each node's lane, the latest moment with its state, and its condition.
     latest: Vec<(Option<&'a Moment>, &'a str)>,
     states: Vec<State>,
@@ -191,6 +195,7 @@ impl<'a> Camera<'a> {
             cards: Cards::of(recording, &moments),
             latest: vec![(None, ""); lanes.nodes.len()],
             states: vec![State::default(); lanes.names.len()],
+            highlights: Highlights::default(),
             calls: BTreeMap::new(),
             sent: BTreeMap::new(),
             ended: vec![],
@@ -205,6 +210,10 @@ impl<'a> Camera<'a> {
             self.follows_nodes(moment, &mut step);
             self.follows_clients(moment, number);
             self.follows_messages(moment, number, &mut repeats);
+            self.highlights.follow(moment);
+        }
+        if moments.iter().any(|it| !it.highlights.is_empty()) {
+            step.highlights = self.highlights.shown(self.recording, self.lanes);
         }
         for (lane, (moment, condition)) in self.latest.iter().enumerate() {
             let has_acted = moments.iter().any(|it| it.node == self.lanes.nodes[lane]);
@@ -251,27 +260,31 @@ impl<'a> Camera<'a> {
         match &moment.cause {
             Cause::Call(client, call) => {
                 self.calls.insert(*client, call);
-                self.client_has(*client, "waits");
+                self.client_has(*client, "waits", None);
                 self.hop(
                     self.lanes.client(*client).zip(self.lanes.node(moment.node)),
                     call,
                     number,
                 );
             }
-            Cause::GivingUp(client) => self.client_has(*client, "no answer"),
+            Cause::GivingUp(client) => {
+                self.client_has(*client, "no answer", Some(Tone::Unanswered))
+            }
             _ => {}
         }
         for (client, answer) in &moment.answers {
-            self.client_has(*client, &format!("→ {answer}"));
+            let refusal = (answer == "refused").then_some(Tone::Unanswered);
+            let tone = refusal.or(moment.is_anomaly.then_some(Tone::Failure));
+            self.client_has(*client, &format!("→ {answer}"), tone);
             self.hop(self.lanes.node(moment.node).zip(self.lanes.client(*client)), answer, number);
         }
     }
 
-    fn client_has(&mut self, client: usize, fate: &str) {
+    fn client_has(&mut self, client: usize, fate: &str, tone: Option<Tone>) {
         let Some(lane) = self.lanes.client(client) else { return };
         let [heading, fate] =
             [self.calls.get(&client).unwrap_or(&""), fate].map(|it| cut(&printable(it), 60));
-        self.states[lane] = State { heading, facts: vec![fate], ..State::default() };
+        self.states[lane] = State { heading, facts: vec![fate], tone, ..State::default() };
     }
 
     /// Adds a call or an answer, which arrives in the step in which it is sent.

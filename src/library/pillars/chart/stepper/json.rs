@@ -21,12 +21,15 @@ impl Film {
 }
 
 fn step(step: &Step) -> Value {
-    let Step { time, clock, states, cut, told, details, is_cause } = step;
+    let Step { time, clock, states, cut, highlights, told, details, is_cause } = step;
+    let highlights = highlights
+        .iter()
+        .map(|it| json!({ "lanes": it.lanes, "colour": it.colour, "words": it.words }));
     let states: Vec<Value> = states.iter().map(|(lane, it)| json!([lane, state(it)])).collect();
     sparse(json!({
         "time": rounded(*time), "clock": clock, "states": states, "cut": cut.as_ref().map(|links| json!({ "links": links })),
         "sentence": told.sentence, "event": told.event, "kind": told.kind, "result": told.result, "lanes": told.lanes,
-        "details": details, "isAlarm": told.is_alarm, "isCause": is_cause,
+        "details": details, "isAlarm": told.is_alarm, "isCause": is_cause, "highlights": Vec::from_iter(highlights),
     }))
 }
 
@@ -40,7 +43,7 @@ fn state(state: &State) -> Value {
     let timer =
         timer.as_ref().map(|(text, set, due)| json!([text, rounded(*set), due.map(rounded)]));
     sparse(json!({
-        "heading": heading, "facts": facts, "role": role, "condition": condition,
+        "heading": heading, "facts": facts, "role": role, "condition": condition, "tone": state.tone.map(|it| format!("{it:?}")),
         "log": (skipped + entries.len() > 0).then_some(log), "timer": timer, "fields": fields,
     }))
 }

@@ -2,6 +2,7 @@
 
 mod causes;
 mod film;
+mod highlights;
 mod json;
 mod lanes;
 mod names;
@@ -29,6 +30,7 @@ pub(crate) static PROJECTOR: Projector = Projector::new(
         include_str!("screen/film.js"),
         include_str!("screen/nodes.js"),
         include_str!("screen/flights.js"),
+        include_str!("screen/highlights.js"),
         include_str!("screen/stage.js"),
         include_str!("screen/logs.js"),
         include_str!("screen/diagram.js"),

@@ -17,6 +17,8 @@ pub struct Kinds<'a> {
     names: Vec<(&'a str, &'a str)>,
     /// The variants that only wrap the messages of another enum, as `Raft` does in `Raft(Vote { .. })`.
     wrappers: BTreeSet<&'a str>,
+    /// The number of each kind's symbol.
+    symbols: Vec<usize>,
 }
 
 impl<'a> Kinds<'a> {
@@ -29,28 +31,55 @@ impl<'a> Kinds<'a> {
         let is_wrapper =
             |(outer, inner): &(&str, BTreeSet<&str>)| inner.len() > 1 || inner.contains(outer);
         let wrappers = inner.into_iter().filter(is_wrapper).map(|it| it.0).collect();
-        let mut kinds = Self { names: vec![], wrappers };
+        let (mut kinds, mut variants) = (Self { names: vec![], wrappers, symbols: vec![] }, vec![]);
         for message in messages {
             let text = kinds.core(&message.text);
             let text = &text[text.find(name(text)).unwrap_or(0)..];
             let has_room = kinds.names.len() < KINDS;
             match kinds.names.iter_mut().find(|it| it.0 == name(text)) {
                 Some((_, words)) => *words = common_words(words, text),
-                None if has_room => kinds.names.push((name(text), text)),
+                None if has_room => {
+                    kinds.names.push((name(text), text));
+                    variants.push(message.variant);
+                }
                 None => {}
             }
         }
+        kinds.choose_symbols(&variants);
         kinds
     }
 
-    /// The name of each kind. If its texts are phrases, as in "have up to 3", it has their common first words.
+    /// A kind has the symbol of its variant, and so the same one in all runs. Kinds that share a variant get theirs by
+    /// their names, and those of a drawn diagram by their order.
+    fn choose_symbols(&mut self, variants: &[Option<u64>]) {
+        let is_own = |at: usize| variants.iter().filter(|it| **it == variants[at]).count() == 1;
+        let mut order = Vec::from_iter(0..variants.len());
+        order.sort_by_key(|at| (!is_own(*at), self.names[*at].0));
+
+        self.symbols = vec![KINDS; variants.len()];
+        for at in order {
+            let wanted = match variants[at] {
+                None => at,
+                Some(variant) if is_own(at) => (variant % KINDS as u64) as usize,
+                Some(_) => self.names[at].0.bytes().map(usize::from).sum(),
+            };
+            let mut symbols = (wanted..wanted + KINDS).map(|it| it % KINDS);
+            self.symbols[at] = symbols.find(|it| !self.symbols.contains(it)).unwrap_or(KINDS);
+        }
+    }
+
+    /// The name of each symbol's kind. If its texts are phrases, as in "have up to 3", it has their common first words.
     pub fn names(&self) -> Vec<String> {
         let named = |(name, words): &(&str, &str)| {
             let phrase = words.split(|it: char| !it.is_alphabetic() && !" _-".contains(it)).next();
             let phrase = phrase.filter(|it| it.starts_with(char::is_lowercase));
             cut(phrase.map_or(*name, str::trim_end), LABEL)
         };
-        self.names.iter().map(named).collect()
+        let mut names = vec![String::new(); self.symbols.iter().max().map_or(0, |it| it + 1)];
+        for (kind, symbol) in self.names.iter().zip(&self.symbols) {
+            names[*symbol] = named(kind);
+        }
+        names
     }
 
     fn core<'t>(&self, text: &'t str) -> &'t str {
@@ -59,7 +88,7 @@ impl<'a> Kinds<'a> {
 
     pub fn kind(&self, message: &Sent) -> usize {
         let own = name(self.core(&message.text));
-        self.names.iter().position(|it| it.0 == own).unwrap_or(KINDS)
+        self.names.iter().position(|it| it.0 == own).map_or(KINDS, |at| self.symbols[at])
     }
 
     /// The protocol's own label, or else the name of the message with as many of its first values as fit.
@@ -95,9 +124,14 @@ fn wrapped(text: &str) -> Option<&str> {
 
 pub fn label(text: &str) -> String {
     let named = |(name, value): (&str, &str)| Some(format!("{name} {}", brief(value)?));
+    // The bare number of a request would be taken for a value.
+    let unnamed = |value: &str| match name(value) {
+        "Request" => Some(format!("for request {}", brief(value)?)),
+        _ => brief(value),
+    };
     let values: Vec<String> = match (fields(text), parts(text)) {
         (Some(fields), _) => fields.into_iter().filter_map(named).collect(),
-        (_, Some(parts)) => parts.into_iter().map_while(brief).collect(),
+        (_, Some(parts)) => parts.into_iter().map_while(unnamed).collect(),
         _ => return cut(&printable(text), LABEL),
     };
     let mut label = cut(name(text), LABEL);
@@ -137,7 +171,7 @@ mod tests {
                 "Append { term: 3, entries: [Entry { term: 1 }], commit: 2 }",
                 "Append term 3, entries ×1",
             ),
-            ("Found(Request(4), Stamped { version: 1 }, 5)", "Found 4"),
+            ("Found(Request(4), Stamped { version: 1 }, 5)", "Found for request 4"),
             ("Ping", "Ping"),
             ("vote for term 3?", "vote for term 3?"),
         ] {

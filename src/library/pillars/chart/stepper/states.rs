@@ -16,16 +16,38 @@ const FIELDS: usize = 60;
 const ITEMS: usize = 12;
 const LINE: usize = 400;
 
+/// The most values that have colours of their own.
+const VALUES: usize = 6;
+
+/// An outcome, whose colour is the same in all pictures.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Tone {
+    Success,
+    Failure,
+    Unanswered,
+}
+
+impl Tone {
+    fn of_label(label: &str) -> Option<Self> {
+        match label.chars().next()? {
+            '✓' => Some(Self::Success),
+            '✗' => Some(Self::Failure),
+            _ => None,
+        }
+    }
+}
+
 /// A node or a client after a step.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct State {
     /// The first part of a node's label, or a client's call.
     pub heading: String,
     pub facts: Vec<String>,
-    /// What a sentence tells if it changes: the label, or else each field that is not a collection.
+    /// What a sentence tells if it changes: the parts of the label between semicolons, or else each field that is not a collection.
     pub news: Vec<String>,
     /// The number of the heading's colour.
     pub role: Option<usize>,
+    pub tone: Option<Tone>,
     /// Such as "down" or "paused". It is empty for a node that runs.
     pub condition: String,
     /// The number of entries before those in `entries`, and how many of them exist only in a snapshot.
@@ -47,7 +69,8 @@ impl State {
 
 /// What all cards of a film have in common.
 pub struct Cards<'a> {
-    /// The first words of the labels that have a colour.
+    /// The part of a label that decides its colour, and the parts that have one.
+    role_of: fn(&str) -> &str,
     roles: Vec<&'a str>,
     /// For each node, the paths of the fields that it shows while it has no label.
     shown: BTreeMap<usize, Vec<String>>,
@@ -58,7 +81,16 @@ pub struct Cards<'a> {
 impl<'a> Cards<'a> {
     /// `shown` has the moments of the film, after those that give the nodes their first state.
     pub fn of(recording: &'a Recording, shown: &[&'a Moment]) -> Self {
-        Self { roles: roles(recording), shown: shown_fields(shown), firings: firings(recording) }
+        // Labels that begin alike, as "holds nil" and "holds 1" do, are told apart by their values, if those are few.
+        let are_values =
+            roles(recording, first_word).is_empty() && roles(recording, heading).len() <= VALUES;
+        let role_of = if are_values { heading } else { first_word };
+        Self {
+            role_of,
+            roles: roles(recording, role_of),
+            shown: shown_fields(shown),
+            firings: firings(recording),
+        }
     }
 
     /// The state of a node after a moment.
@@ -68,7 +100,7 @@ impl<'a> Cards<'a> {
         let mut parts = parts.into_iter().flat_map(|it| it.split("; ")).map(str::to_owned);
         let heading = cut(&parts.next().unwrap_or_default(), FACT);
         let mut facts: Vec<String> = parts.collect();
-        let mut news = Vec::from_iter((!label.is_empty()).then(|| cut(&label, 2 * FACT)));
+        let mut news = Vec::from_iter(label.split_terminator("; ").map(|it| cut(it, 2 * FACT)));
         if let Some(paths) = self.shown.get(&moment.node).filter(|_| label.is_empty()) {
             let shown = values(view).into_iter().filter(|it| paths.contains(&it.path));
             for value in shown {
@@ -87,7 +119,8 @@ impl<'a> Cards<'a> {
         }
         let hidden = view.entries.len().saturating_sub(ENTRIES);
         State {
-            role: self.roles.iter().position(|it| *it == first_word(&view.label)),
+            role: self.roles.iter().position(|it| *it == (self.role_of)(&view.label)),
+            tone: Tone::of_label(&view.label),
             heading,
             news,
             facts: facts.iter().map(|it| cut(it, FACT)).collect(),
@@ -117,12 +150,16 @@ fn first_word(label: &str) -> &str {
     label.split([' ', ',', ';']).next().unwrap_or_default()
 }
 
-/// The first words of the labels in the order in which they occur, without the one that most nodes begin with.
-fn roles(recording: &Recording) -> Vec<&str> {
+fn heading(label: &str) -> &str {
+    label.split([',', ';']).next().unwrap_or_default()
+}
+
+/// These parts of the labels in the order in which they occur, without the one that most nodes begin with.
+fn roles(recording: &Recording, role_of: fn(&str) -> &str) -> Vec<&str> {
     let words = recording
         .moments
         .iter()
-        .filter_map(|it| Some((it.node, first_word(&it.after.as_ref()?.label))));
+        .filter_map(|it| Some((it.node, role_of(&it.after.as_ref()?.label))));
     let (mut first, mut roles, mut seen) = (BTreeMap::new(), vec![], BTreeSet::from([""]));
     for (node, word) in words {
         first.entry(node).or_insert(word);

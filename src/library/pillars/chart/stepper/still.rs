@@ -1,6 +1,7 @@
 //! The still of a film, for print: the nodes after the last step, and the space-time diagram with a row for each step.
 
 use super::film::{Film, Flight, Step};
+use super::states::Tone;
 use crate::chart::diagram::boxes;
 use crate::chart::diagram::sketch::light;
 use crate::chart::draw::{COLOURS, GRID, INK, MARGIN, OUTLINE, TEXT, TITLE};
@@ -66,6 +67,7 @@ impl Still {
             still.height += 60;
         }
         still.nodes(film, last);
+        still.highlights(film, last);
         if !rows.is_empty() {
             still.diagram(film, rows);
         }
@@ -93,7 +95,10 @@ impl Still {
         self.height += if longest > 0 { 26 } else { 0 };
         for (name, state) in film.lanes.names.iter().zip(states) {
             let y = self.height + NODE / 2;
-            let tint = state.role.map(|role| light(COLOURS[ROLES[role % ROLES.len()]]));
+            let tone = state.tone.map(|tone| if tone == Tone::Success { 2 } else { 1 });
+            let tint = tone
+                .or(state.role.map(|role| ROLES[role % ROLES.len()]))
+                .map(|it| light(COLOURS[it]));
             if let Some(tint) = tint.filter(|_| state.condition.is_empty()) {
                 let area = Area { left: MARGIN, top: y - BOX / 2, right, bottom: y + BOX / 2 };
                 self.sheet.sketch.block(area, tint, tint, 1);
@@ -109,6 +114,21 @@ impl Still {
             self.height += NODE;
         }
         self.height += 24;
+    }
+
+    /// A line for each set of nodes that is seen after a step.
+    fn highlights(&mut self, film: &Film, step: usize) {
+        let latest = film.steps[..=step].iter().rfind(|it| !it.highlights.is_empty());
+        for set in latest.iter().flat_map(|it| &it.highlights) {
+            self.sheet.sketch.dot((MARGIN + 22, self.height), 10, COLOURS[set.colour]);
+            self.sheet.sketch.text_from(
+                (MARGIN + 44, self.height),
+                &set.words,
+                SMALL,
+                WIDTH - 2 * MARGIN - 44,
+            );
+            self.height += 38;
+        }
     }
 
     fn diagram(&mut self, film: &Film, rows: &[usize]) {
@@ -132,6 +152,15 @@ impl Still {
             Ok(row) => top + pitch * (row as i32 + 1) - 16,
             Err(row) => top + pitch * row as i32 + pitch / 2 - 16,
         };
+        for (at, step) in rows.iter().enumerate() {
+            let end = rows.get(at + 1).map_or(bottom, |next| y(*next));
+            let links = film.steps[..=*step].iter().rev().find_map(|it| it.cut.as_ref());
+            for (from, to) in links.into_iter().flatten().filter(|it| it.0.abs_diff(it.1) == 1) {
+                let wall = (x(*from) + x(*to)) / 2;
+                self.sheet.sketch.line(vec![(wall, y(*step)), (wall, end)], light(COLOURS[1]), 9);
+            }
+        }
+
         let has_row = |step: usize| rows.contains(&step);
         let is_drawn = |it: &&Flight| {
             it.end.is_some_and(has_row) || rows.len() + 1 == film.steps.len() && has_row(it.sent)

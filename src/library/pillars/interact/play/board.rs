@@ -2,7 +2,7 @@
 //! widgets. So the picture stands in one of them, reads the news from a second, and writes moves into a third.
 
 use super::super::model::Model;
-use super::game::Game;
+use super::game::{Game, outline};
 use super::test_cell::test_cell;
 use crate::chart::stepper::PROJECTOR;
 use crate::display::motion::Projector;
@@ -30,7 +30,7 @@ pub struct Board {
 
 impl Board {
     pub fn open(game: &Game, news: &Value) -> Self {
-        let status = html("status", verdict(&game.now.run));
+        let status = html("status", status(game));
         let [picture, news, moves] = channel(&PROJECTOR, news);
         let cell = html("cell", code(game));
         let titles = ["This run as a test, to copy into a cell"];
@@ -46,7 +46,7 @@ impl Board {
         let trouble = trouble.map(|it| banner(false.into(), it)).unwrap_or_default();
         let anew = if is_elsewhere { note(ANEW) } else { String::new() };
         self.news.set("value", json!(hidden(news)));
-        self.status.adjust(&json!({ "value": trouble + &verdict(&game.now.run) + &anew }));
+        self.status.adjust(&json!({ "value": trouble + &status(game) + &anew }));
         self.cell.adjust(&json!({ "value": code(game) }));
     }
 
@@ -54,6 +54,13 @@ impl Board {
         let all = [&self.whole, &self.moves, &self.status, &self.news, &self.cell].into_iter();
         all.chain(&self.others).cloned().for_each(Model::close);
     }
+}
+
+fn status(game: &Game) -> String {
+    let obstacle = game.left.front().filter(|_| game.next_left().is_none()).map(|line| {
+note(&format!("Your next move from before the change, “{}”, is not possible here. Once it is, you can go on with your moves.", outline(line)))
+});
+    verdict(&game.now.run) + &obstacle.unwrap_or_default()
 }
 
 pub fn widget(name: &str, class: &str, mut state: Value) -> Model {

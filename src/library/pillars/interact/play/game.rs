@@ -1,6 +1,7 @@
 //! A game against a protocol: its branches, and the reader's place in them.
 
 use pillars_models::tools::actor::{NextStep, Replay, StepKind};
+use std::collections::VecDeque;
 
 /// What the reader can do.
 #[derive(Clone, Debug, PartialEq)]
@@ -11,6 +12,8 @@ pub enum Move {
     Deliver,
     /// Takes the steps of this schedule.
     Follow(String),
+    /// Takes the moves that are left of an earlier board, as far as they are possible.
+    Resume,
     /// Goes to the state after this many steps of the current branch.
     GoTo(usize),
     /// Goes to the end of the branch with this index.
@@ -44,12 +47,14 @@ pub struct Game {
     pub now: Position,
     /// The node that the reader has asked to see.
     pub chosen: Option<usize>,
+    /// The lines of the moves of an earlier board that have not been taken on this one.
+    pub left: VecDeque<String>,
 }
 
 impl Game {
     pub fn new(start: &Replay) -> Self {
         let now = Position::within(start, usize::MAX);
-        Self { branches: vec![start.clone()], branch: 0, now, chosen: None }
+        Self { branches: vec![start.clone()], branch: 0, now, chosen: None, left: VecDeque::new() }
     }
 
     /// The number of steps up to the reader's place.
@@ -62,16 +67,34 @@ impl Game {
         self.now.possible.iter().any(|it| it.kind == StepKind::Receive)
     }
 
+    /// The possible step that stands for the first move that is left. Its message may have another content by now.
+    pub fn next_left(&self) -> Option<String> {
+        let (wanted, possible) = (self.left.front()?, || self.now.possible.iter());
+        let is_alike =
+            |it: &&NextStep| it.kind != StepKind::Repeat && outline(&it.line) == outline(wanted);
+        let step = possible().find(|it| it.line == *wanted).or_else(|| possible().find(is_alike));
+        step.map(|it| it.line.clone())
+    }
+
     /// Makes a move. If it is refused, or if the reader's code panics, the game stays as it was.
     pub fn make(&mut self, wanted: &Move) -> Result<(), String> {
         match *wanted {
             Move::Take(step) => {
                 let step = self.now.possible.get(step).ok_or("That step is not possible here.")?;
-                return self.take(&step.line.clone());
+                let line = step.line.clone();
+                let is_next = self.next_left().as_ref() == Some(&line);
+                self.take(&line)?;
+                self.left.drain(..usize::from(is_next));
             }
             Move::Deliver if self.can_deliver() => return self.take("all messages arrive"),
             Move::Deliver => {}
             Move::Follow(ref schedule) => return self.take(schedule),
+            Move::Resume => {
+                while let Some(line) = self.next_left() {
+                    self.take(&line)?;
+                    self.left.pop_front();
+                }
+            }
             Move::GoTo(step) => self.go(self.branch, step),
             Move::Switch(branch) if branch == self.branch => {}
             Move::Switch(branch) => self.go(branch, usize::MAX),
@@ -117,4 +140,9 @@ impl Game {
             |other: &Replay| steps.iter().zip(other.steps()).take_while(|(a, b)| a == b).count();
         self.branches[..branch].iter().map(common).enumerate().rev().max_by_key(|(_, it)| *it)
     }
+}
+
+/// The line of a step up to the name of its message.
+pub fn outline(line: &str) -> &str {
+    line.split(['(', '{', '@']).next().unwrap_or(line).trim_end()
 }

@@ -5,6 +5,8 @@
 mod board;
 mod game;
 #[cfg(unix)]
+pub(crate) mod kept;
+#[cfg(unix)]
 mod live_session;
 mod news;
 #[cfg(unix)]
@@ -46,6 +48,9 @@ pub trait Play {
     /// system.play(); // from the start
     /// system.model_check().play(); // from the counterexample
     /// ```
+    ///
+    /// If you change the code and run the cell again, the board repeats your moves, as far as they are
+    /// still possible.
     ///
     /// The moves need a running kernel. A saved notebook contains the run as it stood. After a crash
     /// of the cell's process, run the cell again. Only the 12 boards that were opened or used last

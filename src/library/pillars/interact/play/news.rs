@@ -27,6 +27,8 @@ pub fn news(game: &Game, turn: usize, version: usize) -> Value {
         "at": at,
         "offers": offers,
         "canDeliver": game.can_deliver(),
+        "left": game.left.len(),
+        "canResume": game.next_left().is_some(),
         "branches": (0..game.branches.len()).map(|it| branch_name(game, it)).collect::<Vec<_>>(),
         "branch": game.branch,
         "others": others.map(|(node, it)| json!([node, it.name])).collect::<Vec<_>>(),

@@ -16,7 +16,10 @@ pub struct Turns {
 impl Turns {
     /// A game whose first turn has this number.
     pub fn new(start: &Replay, turn: usize) -> Self {
-        let game = Game::new(start);
+        Self::of(Game::new(start), turn)
+    }
+
+    pub fn of(game: Game, turn: usize) -> Self {
         Self { news: news(&game, turn, turn), game, turn, version: turn }
     }
 
@@ -38,6 +41,7 @@ pub fn wanted(change: &Value, turn: usize) -> Option<Move> {
     let number = |name: &str| usize::try_from(written[name].as_u64()?).ok();
     let take = number("take").filter(|_| number("turn") == Some(turn)).map(Move::Take);
     take.or((number("deliver") == Some(turn)).then_some(Move::Deliver))
+        .or((number("resume") == Some(turn)).then_some(Move::Resume))
         .or(number("step").map(Move::GoTo))
         .or(number("branch").map(Move::Switch))
         .or(number("node").map(Move::Show))

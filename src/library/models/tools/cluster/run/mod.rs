@@ -429,7 +429,8 @@ impl Run<'_> {
                     (self.nodes.message(message), self.nodes.message_label(node, message));
                 tracer.sends(message, node, to, now, arrow_label(&text, &label));
                 if let Some(recorder) = &mut self.machine.recorder {
-                    recorder.sends(message, Sent { from: node, to, text, label });
+                    let variant = Some(self.nodes.kind(message));
+                    recorder.sends(message, Sent { from: node, to, text, label, variant });
                 }
             }
             let copies = self.machine.send(node, to, message, || self.nodes.kind(message));

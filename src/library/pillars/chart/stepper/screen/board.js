@@ -22,6 +22,8 @@ import { RunScene } from "./scene.js";
  * @property {number} at the step of the film after which the offers are possible
  * @property {Offer[]} offers
  * @property {boolean} canDeliver whether a message in flight can arrive
+ * @property {boolean} canResume whether the next move that is left of an earlier board is possible
+ * @property {number} left how many such moves there are
  * @property {string[]} branches
  * @property {number} branch
  * @property {[number, string][]} others the nodes that are not shown
@@ -46,12 +48,13 @@ class Board {
     this.controls = controls;
     this.widgets = widgets;
     this.deliver = button({}, () => this.send({ deliver: this.news?.turn }), "Deliver all");
+    this.resume = button({}, () => this.send({ resume: this.news?.turn }), "Go on with my moves");
     this.branches = html("select", { "aria-label": "Branch", title: "Another step after going back begins a new branch." });
     this.branches.onchange = () => this.send({ branch: this.branches.selectedIndex });
     this.others = html("select", { "aria-label": "Another node" });
     this.others.onchange = () => this.send({ node: Number(this.others.value) });
     this.hint = html("span", { class: "soft", role: "status" });
-    controls.body.before(html("div", { class: "tools" }, this.deliver, this.branches, this.others, this.hint));
+    controls.body.before(html("div", { class: "tools" }, this.deliver, this.resume, this.branches, this.others, this.hint));
     new MutationObserver(() => this.read()).observe(widgets, { childList: true, subtree: true });
     this.read();
   }
@@ -94,6 +97,7 @@ class Board {
     const { news } = this;
     if (!news) return;
     set(this.deliver, { "aria-disabled": !this.isReady || !news.canDeliver });
+    set(this.resume, { hidden: !news.left, "aria-disabled": !this.isReady || !news.canResume });
     set(this.controls.element, { "data-turn": this.isReady && news.turn });
     const advice = "Click a message to deliver or lose it, or a node for its timers, calls, crash and partition.";
     if (this.isReady) this.hint.textContent = news.offers.length ? advice : "The run ends here. Go back to try another step.";

@@ -100,6 +100,7 @@ export class Diagram {
     const isFaint = (at) => at > now || (this.run.hasCauses && !steps[at].isCause && at !== now);
     const lines = svg("svg", { class: "lines" });
     for (const lane of lanes.keys()) lines.append(...shown.map((at) => this.lane(lane, at, at >= now && now < this.run.last)));
+    lines.append(...shown.flatMap((at) => this.walls(at)));
     for (const flight of flights) {
       const { from, to, sent, end, isLost, kind } = flight;
       if (sent > last || (end ?? sent) < first || ((isFolded || sent === 0) && end === undefined)) continue;
@@ -122,16 +123,27 @@ export class Diagram {
   }
 
   /**
+   * A wall between each two neighbouring lanes whose link is cut after a step.
+   * @param {number} at
+   */
+  walls(at) {
+    const neighbours = this.run.cuts[at].filter(([from, to]) => Math.abs(from - to) === 1);
+    const places = new Set(neighbours.map(([from, to]) => this.x((from + to) / 2)));
+    const end = this.rows[at + 1] ?? this.rows[at] + ROW / 2;
+    return [...places].map((x) => svg("path", { class: "barrier", d: `M${x} ${this.rows[at]}V${end}` }));
+  }
+
+  /**
    * The piece of a lane after a step: wide in the colour of a role, and dashed while the node does not run.
    * @param {number} lane
    * @param {number} at
    * @param {boolean} isFaint
    */
   lane(lane, at, isFaint) {
-    const { role, condition } = this.run.states[at][lane];
+    const state = this.run.states[at][lane];
     const d = `M${this.x(lane)} ${at ? this.rows[at] : 0}V${this.rows[at + 1] ?? this.rows[at] + ROW / 2}`;
-    const colour = condition ? undefined : roleColour(role);
-    const look = condition ? "down" : colour ? "role" : "plain";
+    const colour = roleColour(state);
+    const look = state.condition ? "down" : colour ? "role" : "plain";
     return svg("path", { d, class: `lane ${look}${isFaint && colour ? " faint" : ""}`, style: colour && `stroke:${colour}` });
   }
 

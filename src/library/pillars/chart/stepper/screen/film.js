@@ -18,6 +18,7 @@ import { between, colour, shape, svg } from "../../../display/motion/elements.js
  * @property {string} clock the time as text
  * @property {[number, State][]} [states] the lanes that change, each with its new state
  * @property {{links: [number, number][]}} [cut] the links that are cut from here on
+ * @property {Highlight[]} [highlights] the sets that are seen from here on
  * @property {string} [sentence]
  * @property {string} [event] what happens, in a few words
  * @property {number} [kind] of the message in the event
@@ -27,10 +28,13 @@ import { between, colour, shape, svg } from "../../../display/motion/elements.js
  * @property {boolean} [isAlarm]
  * @property {boolean} [isCause] whether it explains the failure
  *
+ * @typedef {{lanes: number[], colour: number, words: string}} Highlight
+ *
  * @typedef {object} State
  * @property {string} [heading]
  * @property {string[]} [facts]
  * @property {number} [role] the number of its colour
+ * @property {"Success" | "Failure" | "Unanswered"} [tone]
  * @property {string} [condition] such as "down"
  * @property {{skipped: number, compacted: number, entries: [string, boolean][]}} [log] terms, and whether committed
  * @property {[string, number, number | null]} [timer] its text, and when it was set and is due
@@ -61,10 +65,13 @@ export class Run {
     this.states = [];
     /** @type {[number, number][][]} */
     this.cuts = [];
+    /** @type {Highlight[][]} */
+    this.highlights = [];
     for (const step of film.steps) {
       const states = [...(this.states.at(-1) ?? [])];
       for (const [lane, state] of step.states ?? []) states[lane] = state;
       this.states.push(states);
+      this.highlights.push(step.highlights ?? this.highlights.at(-1) ?? []);
       this.cuts.push(step.cut?.links ?? this.cuts.at(-1) ?? []);
     }
     this.hasCauses = film.steps.some((step) => step.isCause);

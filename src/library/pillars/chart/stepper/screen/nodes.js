@@ -11,8 +11,14 @@ const APART = 66;
 // The room beside the text of a card.
 const PADDING = 16;
 
-/** @param {number | undefined} role */
-export const roleColour = (role) => (role === undefined ? undefined : colour(ROLES[role % ROLES.length]));
+const TONES = { Success: "#009e73", Failure: "#e0402f", Unanswered: "#60606c" };
+
+/** @param {State} state */
+export function roleColour({ condition, tone, role }) {
+  if (condition) return undefined;
+  if (tone) return TONES[tone];
+  return role === undefined ? undefined : colour(ROLES[role % ROLES.length]);
+}
 
 export class Card {
   /** @type {State | undefined} */
@@ -51,9 +57,9 @@ export class Card {
       this.lines.replaceChildren(...lines.filter((line) => line.textContent));
       const timer = state.timer?.[0].replace(/^\(\)$/, "") || "timer";
       this.timer.replaceChildren(...(state.timer ? [html("span", { class: "line" }, timer), this.bar] : []));
-      this.element.style.setProperty("--role", roleColour(state.condition ? undefined : state.role) ?? "");
+      this.element.style.setProperty("--role", roleColour(state) ?? "");
       const words = [this.name, ...texts].filter(Boolean).join(", ");
-      set(this.element, { title: words, "data-condition": state.condition });
+      set(this.element, { title: words, "data-condition": state.condition, "data-tone": state.tone });
     }
     const [, since = 0, due = null] = state.timer ?? [];
     // In a run without time, a timer that never fires has nothing to run down to.

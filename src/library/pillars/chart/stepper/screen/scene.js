@@ -30,7 +30,7 @@ export class RunScene {
     this.logs = new Logs(this.run);
     this.diagram = new Diagram(this.run, (step) => controls.go(step));
     this.details = new Details(this.run, film.showsFields ?? false);
-    this.left = html("div", {}, this.stage.element, this.logs.element);
+    this.left = html("div", {}, this.stage.element, this.stage.highlights.element, this.logs.element);
     this.columns = html("div", { class: "columns" }, this.left, this.diagram.element);
     const notes = film.notes.map((note) => html("div", { class: "note soft" }, note));
     this.element = html("div", { class: "run" }, this.columns, this.legend(), ...notes, this.details.element);
@@ -43,6 +43,9 @@ export class RunScene {
     const keys = used.slice(0, 14).map((kind) => html("span", {}, sign(kind), kind === undefined ? "call or answer" : (kinds[kind] ?? "others")));
     const wall = svg("svg", { viewBox: "-7 -7 14 14" }, svg("path", { class: "wall", d: "M0-6V6" }));
     if (this.run.cuts.some((links) => links.length)) keys.push(html("span", {}, wall, "link is cut"));
+    if (this.run.states.some((states) => states.slice(this.film.nodes).some((it) => it.tone === "Failure"))) {
+      keys.push(html("span", {}, "✗ an answer that a single copy could not give"));
+    }
     const timers = this.run.states.flat().flatMap((state) => (state.timer ? [state.timer[2]] : []));
     /** @type {(style: string, words: string) => HTMLElement} */
     const timer = (style, words) => html("span", {}, html("span", { class: "timer" }, html("i", { style })), words);

@@ -2,6 +2,7 @@
 import { button, html, set, svg } from "../../../display/motion/elements.js";
 import { TURN, arrow, ink, sign } from "./film.js";
 import { Traffic } from "./flights.js";
+import { Highlights } from "./highlights.js";
 import { Card, cardSize, link, overlap, ring } from "./nodes.js";
 
 /** @typedef {import("./film.js").Flight} Flight */
@@ -37,7 +38,8 @@ export class Stage {
     });
     this.links = svg("g");
     this.trails = svg("g");
-    const lines = svg("svg", { class: "lines", "aria-hidden": true }, this.links, this.trails);
+    this.highlights = new Highlights(run);
+    const lines = svg("svg", { class: "lines", "aria-hidden": true }, this.highlights.frames, this.links, this.trails);
     this.element = html("div", { class: "stage" }, lines, ...this.cards.map((card) => card.element));
     this.traffic = new Traffic(run, (flight) => this.link(flight).length, isBoard);
   }
@@ -53,7 +55,9 @@ export class Stage {
     const changes = steps.flatMap((step) => step.states ?? []);
     const states = changes.filter(([lane]) => lane < nodes).map(([, state]) => state);
     const most = nodes > 6 ? width / 4.2 : width / (nodes > 4 ? 3.3 : 2.9);
-    this.boxes = ring(nodes, width, cardSize(states, lanes.slice(0, nodes), Math.min(most, 170)));
+    const { margin } = this.highlights;
+    const boxes = ring(nodes, width - 2 * margin, cardSize(states, lanes.slice(0, nodes), Math.min(most, 170)));
+    this.boxes = boxes.map((box) => ({ ...box, x: box.x + margin, y: box.y + margin }));
     const bottom = () => Math.max(0, ...this.boxes.map((box) => box.y + box.height / 2));
     const [clients, y] = [lanes.length - nodes, bottom() + 72];
     const pitch = Math.min(150, width / clients);
@@ -68,7 +72,7 @@ export class Stage {
     });
     this.traffic.known.clear();
     this.tokens.forEach((token) => (token.width = 0));
-    this.cuts = undefined;
+    this.cuts = this.highlights.drawn = undefined;
   }
 
   /** @param {number} position */
@@ -78,9 +82,11 @@ export class Stage {
     this.cards.forEach((card, lane) => {
       const [state, before] = [this.run.states[seen][lane], this.run.states[seen - 1]?.[lane]];
       card.draw(state, before === state || seen < step ? undefined : before, this.run.time(position));
+      set(card.element, { "data-framed": this.run.highlights[seen].some((it) => it.lanes.includes(lane)) });
       set(card.element, { "data-acts": seen === step && lanes.includes(lane) && (isAlarm ? "alarm" : "now") });
     });
     this.drawLinks(this.run.cuts[seen]);
+    this.highlights.draw(this.run.highlights[seen], this.boxes);
 
     const places = this.traffic.at(position);
     for (const [flight, token] of this.tokens) {
