@@ -180,16 +180,7 @@ fn copy_notebook(from: &Path, to: &Path, edition: Edition) -> Result<()> {
         Err(_) if edition == Edition::WithResults => return Ok(write_whole(to, &fs::read(from)?)?),
         other => other?,
     };
-    for cell in notebook.cells_mut().iter_mut().filter(|cell| cell["cell_type"] == "code") {
-        cell["execution_count"] = Value::Null;
-        if edition == Edition::WithoutResults {
-            cell["outputs"] = json!([]);
-        }
-        let outputs = cell["outputs"].as_array_mut().into_iter().flatten();
-        outputs
-            .filter_map(|output| output.get_mut("execution_count"))
-            .for_each(|count| *count = Value::Null);
-    }
+    as_not_run(&mut notebook, edition);
     if edition == Edition::WithoutResults {
         // These files come first, so that an interrupted copy leaves no notebook that cannot run.
         for (name, text) in spoilers::conceal(notebook.cells_mut()) {
@@ -203,6 +194,25 @@ fn copy_notebook(from: &Path, to: &Path, edition: Edition) -> Result<()> {
     Ok(write_whole(to, &notebook.bytes()?)?)
 }
 
+/// The bytes of the copy that `pillars lab` makes of a notebook.
+pub fn with_results(path: &Path, text: &str) -> Result<Vec<u8>> {
+    let mut notebook = Document::parse(path, text)?;
+    as_not_run(&mut notebook, Edition::WithResults);
+    notebook.bytes()
+}
+
+fn as_not_run(notebook: &mut Document, edition: Edition) {
+    for cell in notebook.cells_mut().iter_mut().filter(|cell| cell["cell_type"] == "code") {
+        cell["execution_count"] = Value::Null;
+        if edition == Edition::WithoutResults {
+            cell["outputs"] = json!([]);
+        }
+        let outputs = cell["outputs"].as_array_mut().into_iter().flatten();
+        outputs
+            .filter_map(|output| output.get_mut("execution_count"))
+            .for_each(|count| *count = Value::Null);
+    }
+}
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -13,7 +13,7 @@ use crate::commands::background;
 use crate::commands::chapters::{self, Edition};
 use crate::commands::kernel::Engine;
 use crate::setup::kernel_spec::{self, Owner, Selection};
-use crate::setup::{jupyterlab, python};
+use crate::setup::{jupyterlab, python, trust};
 use crate::shell::for_shell;
 
 /// Set up what is missing and open the chapters in JupyterLab
@@ -48,12 +48,17 @@ impl Lab {
         register_for_user();
         // The library is compiled while Python packages are downloaded, and while the reader looks at saved outputs.
         let mut build = background::begin_library();
-        let mut jupyter = jupyterlab::command().inspect_err(|_| {
+        let (mut jupyter, notary) = jupyterlab::commands().inspect_err(|_| {
             if let Ok(Some(build)) = &mut build {
                 let _ = build.kill();
             }
         })?;
         build?;
+        if let Err(error) = trust::sign(&notebooks, notary) {
+            told!(
+                "the pictures of a chapter will move only after you run their cells, because it cannot be signed: {error:#}"
+            );
+        }
         let is_wsl = env::var_os("WSL_DISTRO_NAME").is_some_and(|name| !name.is_empty());
         jupyter.args(self.options(&notebooks, is_wsl));
         told!("opening JupyterLab; press Ctrl-C to stop it");

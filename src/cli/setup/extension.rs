@@ -10,7 +10,10 @@ use crate::files::{hint, write_whole};
 const MANIFEST: &str = include_str!("labextension/package.json");
 
 /// Its files. The manifest at the top comes last, because Jupyter ignores a folder without it.
-const FILES: [(&str, &str); 4] = [
+const FILES: [(&str, &str); 7] = [
+    ("edits.js", include_str!("labextension/edits.js")),
+    ("invitations.js", include_str!("labextension/invitations.js")),
+    ("underlines.js", include_str!("labextension/underlines.js")),
     ("extension.js", include_str!("labextension/extension.js")),
     (
         "schemas/pillars-notebook/plugin.json",

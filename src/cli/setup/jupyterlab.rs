@@ -5,46 +5,53 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use pillars_prebuild::data_dir;
 
 use crate::commands::kernel::Engine;
+use crate::files::write_whole;
 use crate::setup::kernel_spec::{self, Selection};
 use crate::setup::{progress, python};
 
-/// The command that starts JupyterLab with this program's kernel. It takes the first of: the JupyterLab of the
+/// Line numbers, which errors cite, and completion while typing.
+const SETTINGS: &str = r#"{
+  "@jupyterlab/notebook-extension:tracker": { "codeCellConfig": { "lineNumbers": true, "lineWrap": false } },
+  "@jupyterlab/completer-extension:manager": { "autoCompletion": true }
+}"#;
+
+/// The commands `jupyter lab`, with this program's kernel, and `jupyter`. They are the first of: the JupyterLab of the
 /// environment in which this program is installed; our own environment, if it exists; the JupyterLab on PATH; our
 /// own environment, which it creates.
-pub fn command() -> Result<Command> {
+pub fn commands() -> Result<(Command, Command)> {
     if let Some(around) = python::around_with_jupyterlab() {
         let mut command = module(&around, "jupyterlab");
         // Last, because that folder may be /usr/bin, with another Rust than the user's.
         command.env("PATH", joined(folders("PATH").chain([around.join("bin")]))?);
-        return of_the_user(command, module(&around, "jupyter"));
+        return of_the_user(command, || module(&around, "jupyter"));
     }
     let own = python::environment_dir()?;
     if !python::environment_is_ready(&own) {
         if is_on_path() {
             let mut command = Command::new("jupyter");
             command.arg("lab");
-            return of_the_user(command, Command::new("jupyter"));
+            return of_the_user(command, || Command::new("jupyter"));
         }
         python::set_up_environment(&own)?;
     }
     python::tidy_environments(&own);
     let mut command = module(&own, "jupyterlab");
     command.env("PATH", joined([own.join("bin")].into_iter().chain(folders("PATH")))?);
-    with_kernel(command, &own)
+    Ok((with_kernel(command, &own)?, module(&own, "jupyter")))
 }
 
 /// Prepares a JupyterLab that we have not installed, and whose files we do not change. `jupyter` belongs to it.
-fn of_the_user(lab: Command, jupyter: Command) -> Result<Command> {
-    if lacks_widgets(jupyter) {
+fn of_the_user(lab: Command, jupyter: impl Fn() -> Command) -> Result<(Command, Command)> {
+    if lacks_widgets(jupyter()) {
         progress::say(
             "this JupyterLab cannot show sliders: install the Python package jupyterlab_widgets in its environment",
         );
     }
-    with_kernel(lab, &data_dir()?.join("python/kernel"))
+    Ok((with_kernel(lab, &data_dir()?.join("python/kernel"))?, jupyter()))
 }
 
 /// Writes the kernelspec below `prefix`, and lets JupyterLab prefer it to that of any other installation.
@@ -55,6 +62,14 @@ fn with_kernel(mut lab: Command, prefix: &Path) -> Result<Command> {
     }
     let first = [prefix.join("share/jupyter")].into_iter();
     lab.env("JUPYTER_PATH", joined(first.chain(folders("JUPYTER_PATH")))?);
+
+    // These are only defaults, so the user's own settings come first.
+    let config = prefix.join("etc/pillars");
+    let file = config.join("labconfig/default_setting_overrides.json");
+    std::fs::create_dir_all(config.join("labconfig"))
+        .and_then(|()| write_whole(&file, SETTINGS.as_bytes()))
+        .with_context(|| format!("cannot write {}", file.display()))?;
+    lab.env("JUPYTER_CONFIG_PATH", joined(folders("JUPYTER_CONFIG_PATH").chain([config]))?);
     Ok(lab)
 }
 

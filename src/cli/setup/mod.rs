@@ -5,3 +5,4 @@ pub mod jupyterlab;
 pub mod kernel_spec;
 pub mod progress;
 pub mod python;
+pub mod trust;

@@ -87,10 +87,15 @@ class Lab(unittest.TestCase):
             server = subprocess.Popen(
                 [sys.executable, "-m", "jupyterlab", "--no-browser", "--allow-root", "--port=0", f"--ServerApp.root_dir={cls.folder}/files"],
                 env={**os.environ, **own}, stdout=said, stderr=said)
+        return cls.address_of(server)
+
+    @classmethod
+    def address_of(cls, server):
+        log = cls.folder / "log"
         cls.addClassCleanup(server.wait)
         cls.addClassCleanup(server.terminate)
         deadline = time.monotonic() + PATIENCE
-        while not (found := re.search(r"(http://localhost:\d+/)lab\?token=(\w+)\n", log.read_text())) or not listens(found[1]):
+        while not (found := re.search(r"(http://localhost:\d+/)lab\S*\?token=(\w+)\n", log.read_text())) or not listens(found[1]):
             if server.poll() is not None or time.monotonic() > deadline:
                 raise RuntimeError(f"JupyterLab did not start: {log.read_text()}")
             time.sleep(0.1)

@@ -1,5 +1,6 @@
 // The extension for JupyterLab and Notebook 7. It sends the kernel the notebook's outline, marks the cells whose outputs the
-// kernel finds out of date, saves with each output what it was made from, and runs the cells that one needs.
+// kernel finds out of date, saves with each output what it was made from, runs the cells that one needs, and has
+// edited cells checked.
 // src/kernel/jupyter/notebook.rs describes the messages.
 //
 // JupyterLab loads an extension as a container of webpack's module federation. This file is such a container as it stands,
@@ -26,6 +27,9 @@
   const TO_CELL = "#cell-id=";
   const TO_RUN = "#run-needed-by=";
 
+  /** The class of an editor in which Enter takes a completion. */
+  const COMPLETING = "jp-mod-completer-active";
+
   /** The milliseconds between a change and the next outline. */
   const PAUSE = 250;
 
@@ -44,10 +48,14 @@
       margin: 0; padding: 2px 4px; white-space: pre-wrap; background: var(--jp-rendermime-error-background);
     }
     .jp-OutputArea pre.pillars-stale a { text-decoration: underline; }
+    .jp-OutputArea .pillars-needs a:any-link {
+      display: inline-block; margin: 4px; padding: 4px 12px; border-radius: 4px; color: white; background: #0b6fb0;
+    }
+    .jp-OutputArea-child:has(.pillars-needs) + .jp-OutputArea-child { display: none; }
     .pillars-unmarked { padding: 4px 12px; color: var(--jp-ui-font-color0); background: var(--jp-rendermime-error-background); }
     @media print { .pillars-mark { display: none; } }`;
 
-  /** The classes and functions of JupyterLab. @type {Record<string, any>} */
+  /** The classes and functions of JupyterLab, and of the files beside this one. @type {Record<string, any>} */
   const lab = {};
 
   /** @typedef {{ id: string, code: string }[]} Outline */
@@ -129,6 +137,8 @@
     isRefused = false;
     /** The latest outline that was sent, as JSON. */
     sent = "";
+    /** The text of each cell at the latest pause, or when it last ran. @type {Map<string, string>} */
+    texts = new Map();
     /** The cells as they were in the file, until a kernel has given stamps to their outputs. @type {Outline | null} */
     unstamped = null;
     timer = 0;
@@ -145,7 +155,10 @@
       context.saveState.connect((/** @type {any} */ _, /** @type {string} */ state) => {
         if (state === "started") this.beforeSave();
       });
-      context.ready.then(() => (this.unstamped = this.read()));
+      context.ready.then(() => {
+        this.unstamped = this.read();
+        this.texts = new Map(this.unstamped.map(({ id, code }) => [id, code]));
+      });
 
       const session = context.sessionContext;
       session.kernelChanged.connect(() => this.meetKernel());
@@ -196,7 +209,27 @@
     sendSoon() {
       if (!this.isActive) return;
       clearTimeout(this.timer);
-      this.timer = setTimeout(() => this.send(), PAUSE);
+      this.timer = setTimeout(() => {
+        this.send();
+        this.check();
+      }, PAUSE);
+    }
+
+    /** Asks for the errors of the cell that the reader is editing. */
+    check() {
+      if (!this.comm || this.context.isDisposed) return;
+      const edited = this.read().filter(({ id, code }) => this.texts.get(id) !== code);
+      edited.forEach(({ id, code }) => this.texts.set(id, code));
+      const check = edited.find(({ id }) => [...this.panels.keys()].some((it) => it.content.activeCell?.model.id === id));
+      if (check) this.post("comm_msg", { check });
+    }
+
+    /** Shows the errors of one cell, if it still has this text, and removes all others. @param {Partial<Outline[0]>} checked @param {object[]} errors */
+    underline({ id, code }, errors) {
+      for (const { editor, model } of [...this.panels.keys()].flatMap((panel) => panel.content.widgets)) {
+        const isIt = model.id === id && model.sharedModel.getSource() === code;
+        if (editor?.editor) lab.underline(editor.editor, isIt ? errors : []);
+      }
     }
 
     /** Sends the outline although it has not changed: a loaded file may have, or another page may have sent its own. */
@@ -243,7 +276,8 @@
         return this.draw();
       }
 
-      const { outdated, stamps, ran, run } = content.data;
+      const { outdated, stamps, ran, run, checked, errors } = content.data;
+      if (checked) return this.underline(checked, errors);
       this.stamps.running.delete(ran);
       if (stamps) this.stamps.take(stamps);
       if (stamps && outdated) this.unstamped = null;
@@ -259,6 +293,8 @@
 
     /** The kernel must have the outline before the cell that is about to run. @param {string} id */
     beforeRun(id) {
+      this.texts.set(id, this.read().find((cell) => cell.id === id)?.code ?? "");
+      this.underline({}, []);
       this.stamps.begin(id);
       this.outdated.delete(id);
       this.send();
@@ -325,7 +361,7 @@
 
     /** Follows a link of a warning. @param {any} panel @param {MouseEvent} click */
     follow(panel, click) {
-      const link = /** @type {Element} */ (click.target).closest(".pillars-stale a")?.getAttribute("href") ?? "";
+      const link = /** @type {Element} */ (click.target).closest(".pillars-stale a, .pillars-needs a")?.getAttribute("href") ?? "";
       const fragment = link.slice(link.indexOf("#"));
       const kind = [TO_CELL, TO_RUN].find((start) => fragment.startsWith(start));
       if (!kind || !this.isActive) return;
@@ -350,6 +386,10 @@
       refusal.node.textContent = REFUSED;
       refusal.node.style.minHeight = "26px";
       this.panels.set(panel, refusal);
+      lab.invite(panel.content, (/** @type {string} */ id) => {
+        const own = panel.content.widgets.filter((/** @type {any} */ cell) => cell.model.id === id);
+        return this.isActive ? this.runNeeded(panel, id) : this.runCells(panel, own);
+      });
       panel.disposed.connect(() => this.panels.delete(panel));
       panel.node.addEventListener("click", (/** @type {MouseEvent} */ click) => this.follow(panel, click), true);
       this.draw();
@@ -374,6 +414,7 @@
       if (success) connections.get(notebook.parent?.context)?.stamps.ended.add(cell.model.id);
     });
     const current = () => connections.get(tracker.currentWidget?.context);
+    keepEnterForLines(() => Boolean(current()?.isActive));
 
     const sendAll = () => tracker.forEach((/** @type {any} */ panel) => connections.get(panel.context)?.sendAgain());
     window.addEventListener("focus", sendAll);
@@ -393,7 +434,22 @@
       execute: () => current()?.runNeeded(tracker.currentWidget, tracker.activeCell.model.id),
     });
     palette?.addItem({ command: COMMAND, category: "Notebook Cell Operations" });
-    document.head.append(Object.assign(document.createElement("style"), { textContent: STYLE }));
+    document.head.append(Object.assign(document.createElement("style"), { textContent: STYLE + lab.styles }));
+  }
+
+  /**
+   * Completions appear unasked, so Enter takes one only after a key that asked for them or chose among them.
+   * @param {() => boolean} isOurs
+   */
+  function keepEnterForLines(isOurs) {
+    let hasChosen = false;
+    const listen = (/** @type {KeyboardEvent} */ { key, target }) => {
+      const editor = target instanceof Element ? target.closest(`.${COMPLETING}`) : null;
+      if (key === "Enter" && !hasChosen && isOurs()) editor?.classList.remove(COMPLETING);
+      if (!editor || key === "Enter") hasChosen = false;
+      if (key === "Tab" || (editor && /^(Arrow|Page)(Up|Down)$/.test(key))) hasChosen = true;
+    };
+    window.addEventListener("keydown", listen, { capture: true });
   }
 
   /** The packages that JupyterLab shares, by name and version. @type {Record<string, Record<string, any>>} */
@@ -417,6 +473,11 @@
       const { UUID } = await shared("@lumino/coreutils");
       const { Widget } = await shared("@lumino/widgets");
       Object.assign(lab, { KernelMessage, NotebookActions, UUID, Widget });
+
+      const [invitations, underlines] = await Promise.all([import("./invitations.js"), import("./underlines.js")]);
+      const underline = underlines.underliner({ ...(await shared("@codemirror/state")), ...(await shared("@codemirror/view")) });
+      Object.assign(lab, { invite: invitations.invite, underline, styles: invitations.STYLE + underlines.STYLE });
+
       const plugin = {
         id: `${NAME}:plugin`,
         description: "Marks the outputs that are out of date in notebooks of the Pillars kernel.",
