@@ -13,7 +13,7 @@ from pathlib import Path
 
 from job import ROOT, Job
 
-CHAPTERS_AND_GUIDES = ("notebooks/[0-9]*", "notebooks/broken/*", "docs/*", "[A-Z]*.md")
+CHAPTERS_AND_GUIDES = ("notebooks/[0-9]*", "notebooks/broken/*", "src/cli/setup/chapters.sha256", "docs/*", "[A-Z]*.md")
 USUAL_TOOLS = ("cc", "git", "node", "python3")
 # The variables that can change what a test does.
 SETTINGS = (

@@ -142,6 +142,8 @@ READS: dict[str, tuple[str, ...]] = {
     "test_first_start": ("notebooks/0[01]-*",),
     "test_guide": ("docs/students.md",),
     "test_live": (),
+    "test_invitations": ("notebooks/0[0156]-*",),
+    "test_underlines": (),
     "test_nbconvert": ("notebooks/01-*",),
     "test_widgets": (),
 }

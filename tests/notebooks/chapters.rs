@@ -142,3 +142,20 @@ fn no_starter_is_a_whole_number_with_a_decimal_point() {
         }
     }
 }
+
+/// `pillars lab` signs only the chapters with these digests.
+#[test]
+fn the_program_knows_the_digest_of_each_chapter() {
+    let known = std::fs::read_to_string(root().join("src/cli/setup/chapters.sha256")).unwrap();
+    assert_eq!(known.lines().count(), chapters().len());
+    for path in chapters() {
+        let digest = pillars_prebuild::hex(&<sha2::Sha256 as sha2::Digest>::digest(
+            std::fs::read(&path).unwrap(),
+        ));
+        let line = format!("{digest}  notebooks/{}", path.file_name().unwrap().display());
+        assert!(
+            known.contains(&line),
+            "run `sha256sum notebooks/*.ipynb > src/cli/setup/chapters.sha256`"
+        );
+    }
+}

@@ -35,9 +35,12 @@ fn a_collapsed_copy_is_the_code_that_an_earlier_chapter_shows() {
     for chapter in ["09b", "10", "10b", "11", "11d", "13"] {
         assert_eq!(of(chapter, &store), of("09", &store), "the store of chapter {chapter}");
     }
-    for handler in ["candidate", "voter", "winner", "sender", "follower", "commitment"] {
-        let raft = of("09", &["replicas"]).join("\n");
-        assert!(raft.contains(&of("07a", &[handler]).join("\n")), "Raft's {handler}");
+    let raft = of("09", &["replicas"]).join("\n");
+    let handlers = "candidate ballot voter winner sender receiver consistency follower commitment";
+    for handler in handlers.split(' ') {
+        for method in of("07a", &[handler]).join("\n").split("\nfn ").skip(1) {
+            assert!(raft.contains(method.trim_end_matches(['}', '\n'])), "Raft's {method}");
+        }
     }
     assert_eq!(of("10", &["monitor"]), of("09b", &["monitor"]));
     for chapter in ["11d", "13"] {

@@ -10,8 +10,9 @@ fn every_rust_file_is_compiled() {
     // The peers of benchmarks are packages of their own, and the engine compiles the plain library when it runs.
     let files =
         files.filter(|(file, _)| !file.contains("_peer/") && !file.ends_with("plain/library.rs"));
-    // A kernel loads the solutions of the labs.
-    let files = files.filter(|(file, _)| !file.starts_with("tests/labs/solutions/"));
+    // A kernel loads the solutions of the labs, and the code of the Python tests.
+    let loaded = ["tests/labs/solutions/", "tests/clients/kernel/"];
+    let files = files.filter(|(file, _)| !loaded.iter().any(|folder| file.starts_with(folder)));
     let mut files: BTreeMap<PathBuf, String> =
         files.map(|(file, text)| (root().join(file), text)).collect();
     let targets = targets();

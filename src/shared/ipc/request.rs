@@ -29,6 +29,8 @@ pub enum Job {
         replacements: Vec<PathBuf>,
         /// A hash of this cell's source and of all cells that ran before it.
         origin: String,
+        /// The id of its cell in the notebook, if the client tells it.
+        id: Option<String>,
         /// Whether the cell is being replayed after a crash.
         again: bool,
         /// For a replay, the [`hash_key`](crate::Outcome::hash_key) of the first run.
@@ -79,9 +81,9 @@ impl Request {
     /// The request as JSON.
     pub fn to_json(&self) -> Value {
         match &self.job {
-            Job::Cell { needs, library, replacements, origin, again, hash_key } => json!({
+            Job::Cell { needs, library, replacements, origin, id, again, hash_key } => json!({
                 "run": self.run, "needs": needs, "cell": library, "origin": origin, "again": again,
-                "replacements": replacements, "hash_key": hash_key,
+                "replacements": replacements, "hash_key": hash_key, "id": id,
             }),
             Job::AllowEffects(runs) => json!({ "run": self.run, "allow": runs }),
             Job::Release(keys) => json!({ "run": self.run, "release": keys }),
@@ -113,6 +115,7 @@ impl Request {
                     replacements: paths("replacements"),
                     library: told["cell"].as_str()?.into(),
                     origin: text(told, "origin"),
+                    id: told["id"].as_str().map(str::to_owned),
                     again: told["again"] == true,
                     hash_key: told["hash_key"].as_u64(),
                 }
@@ -194,6 +197,7 @@ mod tests {
             library: "/b.so".into(),
             replacements: vec!["/a.replacement".into()],
             origin: "o".to_owned(),
+            id: Some("board".to_owned()),
             again: true,
             hash_key: Some(u64::MAX),
         };

@@ -10,11 +10,11 @@ Then the reader runs the chapter twice more in the same kernel: with the extensi
 import json
 import re
 from dataclasses import dataclass
+from itertools import pairwise
 
 import nbformat
 import pytest
-from front_end import NOTEBOOKS, close_outline, outdated, outputs
-from jupyter_client.manager import start_new_kernel
+from front_end import NOTEBOOKS, close_outline, kernel, outdated, outputs, underlines
 
 pytestmark = pytest.mark.exercises
 
@@ -46,8 +46,9 @@ def test_each_instruction_has_the_one_form_and_an_entry(chapter):
     texts = [cell for cell in cells if cell.cell_type == "markdown"]
     paragraphs = [(cell.id, it) for cell in texts for it in cell.source.split("\n\n")]
     assert [it.text for it in instructions(chapter)] == [name for name, it in paragraphs if it.startswith(MARK)]
-    for name, paragraph in paragraphs:
+    for (name, paragraph), (_, following) in pairwise([*paragraphs, ("", "")]):
         if paragraph.startswith(MARK):
+            assert following == "<details><summary>What happens</summary>", name
             assert re.search(r"[Rr]estore[^.]*\brun\b", paragraph), name
         else:
             assert not re.search(r"Break it|(Delete|Remove) [^.]*\bline\b", paragraph), name
@@ -66,10 +67,8 @@ def test_the_record_of_a_board_is_a_run():
 
 @pytest.fixture
 def client():
-    manager, client = start_new_kernel(kernel_name="pillars", cwd=NOTEBOOKS)
-    yield client
-    client.stop_channels()
-    manager.shutdown_kernel()
+    with kernel() as client:
+        yield client
 
 
 def test_the_predictions_show_and_later_runs_give_what_is_saved(chapter, client):
@@ -94,6 +93,13 @@ def test_the_predictions_show_and_later_runs_give_what_is_saved(chapter, client)
     close_outline(client)
     assert "the extension is not connected" in outputs(client, code(cells.values())[0])
     run_unchanged(client, cells.values())
+
+
+def test_no_cell_is_underlined_before_any_has_run(chapter, client):
+    cells = code(nbformat.read(chapter, 4).cells)
+    outdated(client, cells)
+    for cell in cells:
+        assert underlines(client, cell) == [], cell.id
 
 
 def code(cells):

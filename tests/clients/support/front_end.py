@@ -1,6 +1,10 @@
 """Runs cells with their ids, as JupyterLab does, and sends outlines, as the extension does."""
 
+import contextlib
 import pathlib
+
+import nbformat
+from jupyter_client.manager import start_new_kernel
 
 NOTEBOOKS = pathlib.Path(__file__).parents[3] / "notebooks"
 
@@ -37,6 +41,42 @@ def outdated(client, cells):
         message = client.get_iopub_msg(timeout=600)
         if message["msg_type"] == "comm_msg" and message["parent_header"]["msg_id"] == request["header"]["msg_id"]:
             return message["content"]["data"]["outdated"]
+
+
+def needed_by(client, cell):
+    """The cells that bring this one up to date."""
+    client.shell_channel.send(client.session.msg("comm_msg", {"comm_id": "outline", "data": {"needed_by": cell.id}}))
+    while "run" not in (data := client.get_iopub_msg(timeout=600)["content"].get("data", {})):
+        pass
+    return data["run"]
+
+
+def underlines(client, cell):
+    """The errors that the kernel finds in a cell of the outline."""
+    ask_for_check(client, cell)
+    while True:
+        data = client.get_iopub_msg(timeout=600)["content"].get("data", {})
+        if data.get("checked") == {"id": cell.id, "code": cell.source}:
+            return data["errors"]
+
+
+def ask_for_check(client, cell):
+    data = {"check": {"id": cell.id, "code": cell.source}}
+    client.shell_channel.send(client.session.msg("comm_msg", {"comm_id": "outline", "data": data}))
+
+
+@contextlib.contextmanager
+def kernel(**options):
+    manager, client = start_new_kernel(kernel_name="pillars", cwd=NOTEBOOKS, **options)
+    try:
+        yield client
+    finally:
+        client.stop_channels()
+        manager.shutdown_kernel()
+
+
+def code_of(chapter):
+    return [cell for cell in nbformat.read(chapter, 4).cells if cell.cell_type == "code"]
 
 
 def close_outline(client):
