@@ -47,6 +47,7 @@ SETTINGS = {
         "DEADLINE": ["3.0", "100.0", "0.0", "unanswered"],
         "RETRIES": ["0", "15", "1000", "Unbounded queues"],
         "BOUND": ["1", "1000", "0", "Bounded queues"],
+        "SPEED": ["100.0", "1000.0", "0.0", "to 8 at 8000"],
         "board-stale: (3, 1)": ["(2, 1)", "(5, 2)", "(3, 4)", "No write has completed"],
         "board-refusal: (3, 2)": ["(2, 1)", "(5, 3)", "(0, 2)", "No write has completed"],
     },
