@@ -20,6 +20,7 @@ FILM_STYLE.replaceSync(`
   .row[data-now] ~ .row .words { visibility: hidden }
   .lane, .head { margin: 0; padding: 0 }
   .legend, .curve { margin-top: 2px }
+  .highlights { min-height: 56px !important; margin-top: 4px }
   .run:has(.logs td) {
     .columns > :first-child { display: contents }
     .diagram { display: none }
