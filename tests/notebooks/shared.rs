@@ -35,7 +35,10 @@ fn a_collapsed_copy_is_the_code_that_an_earlier_chapter_shows() {
     for chapter in ["09b", "10", "10b", "11", "11d", "13"] {
         assert_eq!(of(chapter, &store), of("09", &store), "the store of chapter {chapter}");
     }
-    let raft = of("09", &["replicas"]).join("\n");
+    // The store's Raft adds the lines for its disk.
+    let mut raft = of("09", &["replicas"]);
+    raft.retain(|line| !line.starts_with("self.save"));
+    let raft = raft.join("\n");
     let handlers = "candidate ballot voter winner sender receiver consistency follower commitment";
     for handler in handlers.split(' ') {
         for method in of("07a", &[handler]).join("\n").split("\nfn ").skip(1) {
