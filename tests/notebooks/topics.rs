@@ -1,10 +1,9 @@
-//! Each topic and each item of the outline has a section with running code. The index of docs/topics.md and of the last
-//! chapter says where, and `UPDATE_INDEX=1 cargo test --test notebooks topics::` writes it anew.
+//! Each topic and each item of the outline has a section with running code. The index of docs/topics.md
+//! says where, and `UPDATE_INDEX=1 cargo test --test notebooks topics::` writes it anew.
 
 use crate::common::notebooks::{chapters, read_notebook};
 use crate::outline::{Item, OUTLINE, TOPICS};
 use crate::{has_tag, root, source};
-use serde_json::Value;
 
 /// The cells of a chapter from one heading to the next.
 #[derive(Default)]
@@ -29,11 +28,11 @@ impl Section {
         self.is_on(*topic) && self.prose.contains(&word.to_lowercase())
     }
 
-    fn link(&self, folder: &str) -> String {
+    fn link(&self) -> String {
         let Self { chapter, heading, id, .. } = self;
         let number = chapter.split('-').next().unwrap();
         let number = number.strip_prefix('0').unwrap_or(number);
-        format!("{number}: [{heading}]({folder}{chapter}.ipynb#cell-id={id})")
+        format!("{number}: [{heading}](../notebooks/{chapter}.ipynb#cell-id={id})")
     }
 }
 
@@ -68,27 +67,27 @@ fn sections() -> Vec<Section> {
     sections
 }
 
-/// A table with a row for each name, with links to its sections in a folder.
-fn table(header: &str, rows: Vec<(&str, Vec<&Section>)>, folder: &str) -> String {
+/// A table with a row for each name, with links to its sections.
+fn table(header: &str, rows: Vec<(&str, Vec<&Section>)>) -> String {
     let mut lines = vec![format!("| {header} | chapter and section |"), "|---|---|".to_owned()];
     for (name, sections) in rows {
-        let links: Vec<String> = sections.iter().map(|section| section.link(folder)).collect();
+        let links: Vec<String> = sections.iter().map(|section| section.link()).collect();
         lines.push(format!("| {name} | {} |", links.join("<br>")));
     }
     lines.join("\n")
 }
 
 /// The topics in alphabetical order.
-fn index(sections: &[Section], folder: &str) -> String {
+fn index(sections: &[Section]) -> String {
     let on = |topic: usize| sections.iter().filter(|section| section.is_on(topic)).collect();
     let mut rows: Vec<_> = TOPICS.iter().zip(1..).map(|(name, topic)| (*name, on(topic))).collect();
     rows.sort_by_key(|(name, _)| name.to_lowercase());
-    table("topic", rows, folder)
+    table("topic", rows)
 }
 
-fn outline(sections: &[Section], folder: &str) -> String {
+fn outline(sections: &[Section]) -> String {
     let row = |item: &Item| (item.0, sections.iter().filter(|it| it.names(item)).collect());
-    OUTLINE.map(|(kind, items)| table(kind, items.iter().map(row).collect(), folder)).join("\n\n")
+    OUTLINE.map(|(kind, items)| table(kind, items.iter().map(row).collect())).join("\n\n")
 }
 
 /// A text with another content between the marks of this name.
@@ -115,33 +114,11 @@ fn the_index_says_where() {
     let page = root().join("docs/topics.md");
     let text = std::fs::read_to_string(&page).unwrap();
     let sections = sections();
-    let wanted = with(&text, "index", &index(&sections, "../notebooks/"));
-    let wanted = with(&wanted, "outline", &outline(&sections, "../notebooks/"));
+    let wanted = with(&text, "index", &index(&sections));
+    let wanted = with(&wanted, "outline", &outline(&sections));
     if update {
         std::fs::write(&page, wanted).unwrap();
     } else {
         assert!(text == wanted, "docs/topics.md is out of date: UPDATE_INDEX=1 writes it anew");
-    }
-
-    let path = root().join("notebooks/13-all-together.ipynb");
-    let mut chapter = read_notebook(&path);
-    let cells = chapter["cells"].as_array_mut().unwrap();
-    let cell = cells.iter_mut().find(|cell| cell["id"] == "index").expect("no cell `index`");
-    let text = source(cell);
-    let wanted = with(&text, "index", &index(&sections, ""));
-    if update {
-        let lines: Vec<Value> = wanted.split_inclusive('\n').map(Value::from).collect();
-        cell["source"] = Value::from(lines);
-        let mut bytes = Vec::new();
-        let one = serde_json::ser::PrettyFormatter::with_indent(b" ");
-        let mut writer = serde_json::Serializer::with_formatter(&mut bytes, one);
-        serde::Serialize::serialize(&chapter, &mut writer).unwrap();
-        bytes.push(b'\n');
-        std::fs::write(&path, bytes).unwrap();
-    } else {
-        assert!(
-            text == wanted,
-            "the index of chapter 13 is out of date: UPDATE_INDEX=1 writes it anew"
-        );
     }
 }
