@@ -49,9 +49,11 @@ def test_each_instruction_has_the_one_form_and_an_entry(chapter):
     for (name, paragraph), (_, following) in pairwise([*paragraphs, ("", "")]):
         if paragraph.startswith(MARK):
             assert following == "<details><summary>What happens</summary>", name
-            assert re.search(r"[Rr]estore[^.]*\brun\b", paragraph), name
         else:
             assert not re.search(r"Break it|(Delete|Remove) [^.]*\bline\b", paragraph), name
+
+    undoes = [bool(re.search(r"[Rr]estore[^.]*\brun\b", it)) for _, it in paragraphs if it.startswith(MARK)]
+    assert all(undoes[:1]) and not any(undoes[1:]), "only the first says how to undo an edit"
 
     sources = {cell.id: cell.source for cell in cells}
     for it in instructions(chapter):
