@@ -154,13 +154,14 @@ fn the_notebooks_of_the_fifth_version_give_their_saved_outputs() {
     passes(pillars().arg("run").args(others));
 }
 
+/// This chapter has no picture of a run, which would be drawn differently.
 #[test]
 #[ignore = "releases: needs git's history"]
 fn the_saved_edits_of_the_fifth_version_are_still_right() {
-    let chapter = files_of(FIFTH, "edits-fifth").join("notebooks/04b-system-models.ipynb");
+    let chapter = files_of(FIFTH, "edits-fifth").join("notebooks/06c-what-clients-see.ipynb");
     std::fs::write(&chapter, with_current_versions(&chapter).to_string()).unwrap();
     let said = passes(pillars().args(["check", "--edits"]).arg(chapter));
-    assert!(said.contains("04b-system-models.json: unchanged"), "{said}");
+    assert!(said.contains("06c-what-clients-see.json: unchanged"), "{said}");
 }
 
 #[test]
