@@ -16,6 +16,10 @@ use std::process::{Child, Command, ExitStatus, Output, Stdio};
 pub const PREFIX: &str = "run_";
 const LETTERS: usize = 12;
 
+/// The end of each placeholder. In an object file, a symbol such as `exp` shares its bytes with any longer one that ends
+/// alike, so with a random ending it could be replaced too.
+const ENDING: &str = "_0_0";
+
 /// How many crates of earlier sources a waiting compiler gets at most. It searches the folder of each for every crate.
 const SPARE: usize = 48;
 
@@ -113,8 +117,11 @@ impl Waiting {
         root: &Path,
         rustc: Rustc,
     ) -> std::io::Result<Self> {
-        let folder =
-            tempfile::Builder::new().prefix(PREFIX).rand_bytes(LETTERS).tempdir_in(root)?;
+        let folder = tempfile::Builder::new()
+            .prefix(PREFIX)
+            .rand_bytes(LETTERS - ENDING.len())
+            .suffix(ENDING)
+            .tempdir_in(root)?;
         let name = folder.path().file_name().unwrap_or_default().to_string_lossy().to_lowercase();
         let file = format!("{name}.rs");
         std::fs::write(folder.path().join("main.rs"), format!("{start}include!(\"{file}\");\n"))?;
