@@ -10,6 +10,7 @@ from typing import Any
 
 from docutils import nodes
 from pillars_kernel.lectures.cells import stated
+from pillars_kernel.lectures.edits import record_of, saved
 from sphinx.util.osutil import relative_uri
 
 from book import boards, downloads, edits, questions, sources
@@ -78,7 +79,7 @@ def insert_after(block: Any, markup: str) -> None:
 
 def switch(app: Any, page: Page, notebook: Any, edit: Any, cell: str, number: int) -> str:
     title = app.env.titles[page.name].astext()
-    text = edits.page(edit, notebook, edits.saved(page.source, notebook), title)
+    text = edits.page(edit, notebook, saved(page.source, notebook), title)
     if text is None:
         tell(f"{page.source}: the outputs of its edits are missing or out of date; `pillars accept` saves them")
         return '<p class="book-note">To see what happens, <a href="#run-it">run the notebook</a>.</p>'
@@ -119,7 +120,7 @@ def recorded_run(page: Page, cell: str) -> str:
     """The outputs of the edit that replaces this board by a run, if there is one."""
     notebook = sources.read(page.source)
     proposed = [edit for it in notebook.cells if it.get("id") == cell for edit in stated(it, "edits")]
-    records = [edits.record_of(it, edits.saved(page.source, notebook)) for it in proposed if it.get("record")]
+    records = [record_of(it, saved(page.source, notebook)) for it in proposed if it.get("record")]
     return "".join(edits.shown(it["outputs"]) for record in records if record for it in record["cells"])
 
 

@@ -1,36 +1,16 @@
 """The switch of each "Break it". Its two sides are a small page of their own, which a chapter fetches on request."""
 
 import difflib
-import hashlib
 import html
-import json
 import re
-from pathlib import Path
 from typing import Any
 
 import jinja2
+from pillars_kernel.lectures.edits import record_of
 
 from book import ROOT
 
 TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(ROOT / "book/templates"), autoescape=True)
-
-
-def hash_of_code(cells: list[Any]) -> str:
-    """As in src/cli/notebook/broken.rs."""
-    return hashlib.sha256("\0".join(cell.source for cell in cells if cell.cell_type == "code").encode()).hexdigest()
-
-
-def saved(file: Path, notebook: Any) -> list[Any]:
-    """What `pillars accept` has saved for the notebook's edits, unless its code has changed since."""
-    try:
-        record = json.loads((file.parent / "broken" / f"{file.stem}.json").read_text("utf-8"))
-        return list(record["edits"]) if record["code"] == hash_of_code(notebook.cells) else []
-    except (OSError, ValueError, KeyError, TypeError):
-        return []
-
-
-def record_of(edit: Any, records: list[Any]) -> Any:
-    return next((it for it in records if all(it[key] == edit.get(key) for key in ("cell", "old", "new"))), None)
 
 
 def page(edit: Any, notebook: Any, records: list[Any], title: str) -> str | None:

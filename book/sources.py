@@ -9,6 +9,7 @@ from typing import Any
 
 import jinja2
 import nbformat
+from pillars_kernel.lectures.cells import is_private
 
 from book import ROOT, BookError
 from book.boards import is_placeholder
@@ -61,6 +62,7 @@ def read(file: Path) -> Any:
 def prepared(page: Page) -> tuple[Any, str]:
     """The notebook with an anchor for each cell and with the tags that folds.py reads, and its title in Markdown."""
     notebook = read(page.source)
+    notebook.cells = [cell for cell in notebook.cells if not is_private(cell)]
     first = next((cell.source for cell in notebook.cells if cell.cell_type == "markdown"), "")
     heading = re.match(r"\s*# +(.+)", first)
     title = heading[1] if heading else literal(page.source.stem)

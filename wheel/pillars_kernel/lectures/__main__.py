@@ -1,6 +1,7 @@
 """`pillars slides` and `pillars handout`."""
 
 import argparse
+import logging
 import sys
 from pathlib import Path
 from typing import Any
@@ -8,7 +9,9 @@ from typing import Any
 import nbformat
 from traitlets.config import Config
 
+from .authoring import confirm, write_text
 from .exporters import HandoutPdf, Slides
+from .mistake import Mistake
 
 
 def arguments() -> argparse.Namespace:
@@ -20,6 +23,12 @@ def arguments() -> argparse.Namespace:
         command.add_argument("paths", nargs="+", type=Path, metavar="NOTEBOOK|DIR")
         command.add_argument("--output-dir", type=Path, metavar="DIR", help="default: beside each notebook")
     handout.add_argument("--no-solutions", action="store_true", help="omit the solutions")
+    handout.set_defaults(private=False, text=False, confirm=False)
+
+    add = slides.add_mutually_exclusive_group().add_argument
+    add("--private", action="store_true", help="include the private notes, in NAME.private.slides.html")
+    add("--text", action="store_true", help="export nothing, and give each notebook a deck file slides/NAME.md to edit")
+    add("--confirm", action="store_true", help="export nothing, and record that the deck file agrees with the notebook")
     return parser.parse_args()
 
 
@@ -43,7 +52,7 @@ def read(file: Path) -> Any:
 
 def export(asked: argparse.Namespace) -> int:
     if asked.command == "slides":
-        exporter, ending = Slides(), ".slides.html"
+        exporter, ending = Slides(), ".private.slides.html" if asked.private else ".slides.html"
     else:
         config = Config({"Handout": {"solutions": "omit" if asked.no_solutions else "end"}})
         exporter, ending = HandoutPdf(config=config), ".pdf"
@@ -57,7 +66,7 @@ def export(asked: argparse.Namespace) -> int:
     status = 0
     for target, file in sources.items():
         place = {"name": file.stem, "path": str(file.parent)}
-        content, resources = exporter.from_notebook_node(read(file), {"metadata": place})
+        content, resources = exporter.from_notebook_node(read(file), {"metadata": place, "is_private": asked.private})
         target.parent.mkdir(parents=True, exist_ok=True)
         target.write_bytes(content if isinstance(content, bytes) else content.encode())
         print(target)
@@ -65,8 +74,21 @@ def export(asked: argparse.Namespace) -> int:
     return status
 
 
+def author(asked: argparse.Namespace) -> int:
+    status = 0
+    for file in notebooks(asked.paths):
+        try:
+            print((write_text if asked.text else confirm)(file, read(file)))
+        except Mistake as mistake:
+            print(f"{file}: {mistake}", file=sys.stderr)
+            status = 1
+    return status
+
+
 if __name__ == "__main__":
     try:
-        sys.exit(export(arguments()))
+        logging.getLogger("traitlets").addHandler(logging.StreamHandler())
+        asked = arguments()
+        sys.exit(author(asked) if asked.text or asked.confirm else export(asked))
     except OSError as error:
         sys.exit(f"cannot use {error.filename}: {error.strerror}")

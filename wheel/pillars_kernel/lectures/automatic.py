@@ -6,11 +6,12 @@ from typing import Any
 
 from nbformat.v4 import new_code_cell
 
-from .cells import FOLD, HEADING, has_tag, headings, is_folded, paragraphs, results, text_cell
-from .slide import slide_type, typed
+from .cells import FOLD, HEADING, has_tag, headings, is_folded, paragraphs, results, slide_type
+from .slide import text_cell, typed
 from .written import choices
 
 MOST_LINES = 40
+MOST_LINES_ABOVE_FIGURE = 3
 PLUMBING = ("parameters", "model", "experiment", "look", "claims")
 # A list, a table, a quotation, fenced code, a labelled rule or a prediction; or anything with a picture or a formula.
 SHOWN = re.compile(
@@ -37,8 +38,9 @@ def code_parts(cell: Any) -> Iterator[Any]:
     is_shown = is_lesson and not is_folded(cell) and 0 < len(cell.source.splitlines()) <= MOST_LINES
     yield typed(new_code_cell(cell.source, metadata=dict(cell.metadata)), "subslide" if is_shown else "notes")
     # The outputs of an exercise only say that it is not solved yet.
-    for output in [] if has_tag(cell, "exercise") else results(cell):
-        stays_with_code = is_shown and output.get("data", {}).keys() <= {"text/plain"}
+    for at, output in enumerate([] if has_tag(cell, "exercise") else results(cell)):
+        has_room = at == 0 and len(cell.source.splitlines()) <= MOST_LINES_ABOVE_FIGURE
+        stays_with_code = is_shown and (has_room or output.get("data", {}).keys() <= {"text/plain"})
         yield typed(new_code_cell(outputs=[output]), "-" if stays_with_code else "subslide")
 
 
@@ -55,7 +57,7 @@ def text_parts(cell: Any) -> Iterator[Any]:
             part.metadata.tags = ["prose"]
         yield part
         if text.startswith("**Predict") and not is_problem:
-            yield from choices(cell)
+            yield from map(text_cell, choices(cell))
 
 
 def answers_prediction(fold: re.Match[str]) -> bool:

@@ -3,8 +3,6 @@
 import re
 from typing import Any
 
-from nbformat.v4 import new_markdown_cell
-
 FENCE = re.compile(r"\s*(`{3,}|~{3,})(?!.*`)")
 HEADING = re.compile(r"(#{1,6}) +(.*)")
 FOLD = re.compile(r"<details[^>]*>\s*(?:<summary[^>]*>(.*?)</summary>)?(.*)</details>", re.DOTALL)
@@ -52,16 +50,12 @@ def headings(cell: Any) -> list[tuple[int, str]]:
     return [(len(heading[1]), heading[2]) for heading in found if heading]
 
 
-def text_cell(text: str, origin: Any = None) -> Any:
-    """A new Markdown cell, with the pictures that were pasted into the cell `origin`."""
-    cell = new_markdown_cell(text)
-    if origin and "attachment:" in text:
-        cell.attachments = origin.get("attachments", {})
-    return cell
-
-
 def has_tag(cell: Any, *tags: str) -> bool:
     return any(tag in cell.metadata.get("tags", []) for tag in tags)
+
+
+def is_private(cell: Any) -> bool:
+    return any(str(tag).lower() == "private" for tag in cell.metadata.get("tags", []))
 
 
 def is_folded(cell: Any) -> bool:
@@ -97,3 +91,19 @@ def replace_cells(notebook: Any, cells: list[Any]) -> None:
             cell.id = f"pillars-part-{number}"
     notebook.cells = cells
     notebook.nbformat_minor = max(notebook.nbformat_minor, 5)  # the first with ids
+
+
+def slide_type(cell: Any) -> str:
+    """The cell's type, or "" for none. JupyterLab leaves an empty or null type behind when one is taken back."""
+    slideshow = cell.metadata.get("slideshow")
+    kind = slideshow.get("slide_type") if isinstance(slideshow, dict) else ""
+    return str(kind) if kind in ("slide", "subslide", "fragment", "notes", "skip") else ""
+
+
+def sections(cells: list[Any]) -> list[list[Any]]:
+    found: list[list[Any]] = [[]]
+    for cell in cells:
+        if any(level <= 2 for level, _ in headings(cell)):
+            found.append([])
+        found[-1].append(cell)
+    return found

@@ -6,8 +6,20 @@ from typing import Any
 from nbconvert.preprocessors import Preprocessor
 from traitlets import Unicode
 
-from .cells import FENCE, HEADING, folds_in, has_tag, headings, is_folded, paragraphs, replace_cells, results, text_cell
+from .cells import (
+    FENCE,
+    HEADING,
+    folds_in,
+    has_tag,
+    headings,
+    is_folded,
+    is_private,
+    paragraphs,
+    replace_cells,
+    results,
+)
 from .places import Incomplete
+from .slide import text_cell
 
 # The bold words with which a problem begins.
 LABEL = re.compile(r"\*\*(.+?)\*\*")
@@ -32,6 +44,8 @@ class Handout(Preprocessor):
 def for_paper(cells: list[Any]) -> list[Any]:
     kept, is_for_notebook = [], False
     for cell in cells:
+        if is_private(cell):
+            continue
         if cell.cell_type == "markdown":
             # The code below a heading that is only for the notebook, such as an answer sheet, goes with it.
             is_for_notebook = has_tag(cell, "notebook-only") and bool(headings(cell))

@@ -10,9 +10,10 @@ from urllib.parse import unquote
 
 from nbconvert.preprocessors import Preprocessor
 
-from .cells import replace_cells
+from .cells import is_private, replace_cells
 from .deck import Deck
 from .places import required_node_modules
+from .script import Beside
 
 # Outputs that need a kernel or scripts from the network. A slider's figure is there without them.
 LIVE = ("application/vnd.jupyter.widget-view+json", "application/javascript")
@@ -49,6 +50,7 @@ class Page(Preprocessor):
         # Templates name a file from the folder above the one that has `node_modules`.
         resources["node_modules"] = "/".join(required_node_modules().parts[-2:])
         resources["licence_of"] = licence_of
+        notebook.cells = [cell for cell in notebook.cells if not is_private(cell)]
         for cell in notebook.cells:
             if cell.cell_type == "markdown":
                 cell.source = with_pictures(cell.source, Path(resources["metadata"].get("path", "")))
@@ -76,11 +78,13 @@ class Slides(Page):
 
     def preprocess(self, notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
         name = resources["metadata"]["name"]
+        beside = Beside.of(Path(resources["metadata"].get("path", ""), f"{name}.ipynb"), notebook)
         # What nbconvert has been told to remove must not return in the notes.
         for cell in notebook.cells:
             if cell.metadata.get("transient", {}).get("remove_source"):
                 cell.source = ""
-        deck = Deck(notebook.cells, name)
+        deck = Deck(notebook.cells, name, beside, bool(resources.get("is_private")))
+        resources["mistakes"] = deck.script.mistakes
         for warning in deck.warnings:
             self.log.warning("%s: %s", name, warning)
         replace_cells(notebook, [cell for slide in deck.slides for cell in slide.as_cells()])

@@ -6,7 +6,9 @@ from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import quote
 
-from .cells import is_folded, plain, results, text_cell
+from nbformat.v4 import new_markdown_cell
+
+from .cells import is_folded, plain, results
 
 
 @dataclass
@@ -20,18 +22,13 @@ class Slide:
     view: dict[str, Any] = field(default_factory=dict)
     # The attributes of reveal.js, such as a background.
     data: dict[str, Any] = field(default_factory=dict)
+    # Where it stands in the deck file, if it does.
+    line: int = 0
 
     def as_cells(self) -> list[Any]:
         title = typed(text_cell(f"## {self.title}" if self.title else ""), "slide" if self.opens_column else "subslide")
         title.metadata.slideshow["data"] = {**self.data, "view": quote(json.dumps(self.view))}
         return [title, *self.cells, *(typed(note, "notes") for note in self.notes)]
-
-
-def slide_type(cell: Any) -> str:
-    """The cell's type, or "" for none. JupyterLab leaves an empty or null type behind when one is taken back."""
-    slideshow = cell.metadata.get("slideshow")
-    kind = slideshow.get("slide_type") if isinstance(slideshow, dict) else ""
-    return str(kind) if kind in ("slide", "subslide", "fragment", "notes", "skip") else ""
 
 
 def typed(cell: Any, kind: str) -> Any:
@@ -54,3 +51,11 @@ def as_note(cell: Any) -> Any:
         return text_cell(cell.source, cell)
     texts = ["" if is_folded(cell) else cell.source, *map(plain, cell.outputs)]
     return text_cell("\n\n".join(f"`````\n{text}\n`````" for text in texts if text))
+
+
+def text_cell(text: str, origin: Any = None) -> Any:
+    """A new Markdown cell, with the pictures that were pasted into the cell `origin`."""
+    cell = new_markdown_cell(text)
+    if origin and "attachment:" in text:
+        cell.attachments = origin.get("attachments", {})
+    return cell

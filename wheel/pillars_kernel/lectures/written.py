@@ -1,15 +1,20 @@
-"""A slide that is written in a cell's metadata. It names what it shows, so that it follows the notebook."""
+"""What a written slide shows. It names its content, so that it follows the notebook."""
 
+import difflib
 import html
 import json
 import re
 import textwrap
+from dataclasses import dataclass, field
+from itertools import dropwhile
 from typing import Any
 
-from nbformat.v4 import new_code_cell
-
-from .cells import paragraphs, plain, stated, text_cell
-from .slide import Slide, whole
+from .cells import has_tag, paragraphs, plain, results, stated
+from .edits import record_of
+from .figures import film_in, page_at, text_of
+from .mistake import Mistake
+from .quantities import filled
+from .steps import chosen
 
 # Each key, with an example that gives its type.
 KEYS: dict[str, Any] = {
@@ -24,68 +29,160 @@ KEYS: dict[str, Any] = {
     "set": {"load": "0.9"},
     "crop": [0, 50],
     "choices": True,
+    "edit": "an-id",
+    "given": "12, 2027",
 }
-NUMBER = r"\d+(?:,\d{3}(?!\d))*(?:\.\d+)?"
-MEASURED = rf"(?<![\d.])(?<!\d,)[-−]?{NUMBER}(?:e[-+]?\d+)?(?![.,]?\d)"
-PLACEHOLDER = re.compile(r"\{\{([^{}#]*)#([^{}#]*)\}\}")
+LINES_AROUND_EDIT = 5
 
 
-class Mistake(Exception):
-    """What is wrong with a slide, and how to mend it."""
+@dataclass
+class Content:
+    # The cell from which it is taken.
+    source: Any
+    title: str = ""
+    code: str = ""
+    outputs: list[Any] = field(default_factory=list)
+    texts: list[str] = field(default_factory=list)
+    is_whole_cell: bool = False
+    # What only the browser can do: see `View` in view.js.
+    view: dict[str, Any] = field(default_factory=dict)
+    # What the slide's words are about, each under a name for messages.
+    seen: dict[str, str] = field(default_factory=dict)
+    # The slide is shown with these, and the browser says what its figure lacks.
+    mistakes: list[str] = field(default_factory=list)
 
 
-def source_of(entry: Any, carrier: Any, cells: list[Any]) -> Any:
-    """Checks the form of an entry, and returns the cell from which it takes its content."""
+def check_form(entry: Any) -> None:
     if not isinstance(entry, dict) or "title" not in entry:
         raise Mistake('it has no title; write it as {"title": "A statement"}')
     for key, value in entry.items():
         if key not in KEYS:
             raise Mistake(f'"{key}" means nothing here; use {", ".join(KEYS)}')
         parts = value.values() if isinstance(value, dict) else value if isinstance(value, list) else []
-        if not isinstance(value, type(KEYS[key])) or not all(
-            isinstance(part, int if key == "crop" else str) for part in parts
-        ):
+        kind = (int, str) if key == "step" else type(KEYS[key])
+        if not isinstance(value, kind) or not all(isinstance(part, int if key == "crop" else str) for part in parts):
             raise Mistake(f'"{key}" has the wrong form; write it like {json.dumps(KEYS[key])}')
     if len(crop := entry.get("crop", KEYS["crop"])) != 2 or not 0 <= crop[0] < crop[1] <= 100:
         raise Mistake('"crop" needs two rising percentages; write it like [0, 50]')
-    if "cell" not in entry:
-        return carrier
-    if found := [cell for cell in cells if cell.get("id") == entry["cell"]]:
+
+
+def cell_named(name: str, cells: list[Any], key: str) -> Any:
+    if found := [cell for cell in cells if cell.get("id") == name]:
         return found[0]
-    raise Mistake(f'no cell has the id "{entry["cell"]}"; correct "cell"')
+    raise Mistake(f'no cell has the id "{name}"; correct "{key}"')
 
 
-def written(entry: dict[str, Any], carrier: Any, source: Any) -> Slide:
-    slide = Slide(
-        filled(entry["title"], source), view={key: entry[key] for key in ("step", "set", "crop") if key in entry}
-    )
-    if entry.get("lines"):
-        code = excerpt(source.source.splitlines(), *entry["lines"][:2])
-        slide.view["marks"] = [line_with(mark, code.splitlines()) for mark in entry.get("mark", [])]
-        slide.cells.append(new_code_cell(code))
+def written(entry: Any, carrier: Any, cells: list[Any], records: list[Any], is_in_file: bool) -> Content:
+    check_form(entry)
+    source = cell_named(entry["cell"], cells, "cell") if "cell" in entry else carrier
+    content = Content(source, view={key: entry[key] for key in ("step", "set", "crop") if key in entry})
+    content.seen = {f'the cell "{cell.get("id")}"': cell.source for cell in (carrier, source)}
+    edit = edit_named(entry["edit"], cells) if "edit" in entry else None
+
+    bounds = entry.get("lines", [])[:2]
+    if edit and (bounds or "output" not in entry):
+        show_edit(content, edit, cell_named(edit["cell"], cells, "edit").source, bounds)
+    elif bounds:
+        lines = source.source.splitlines()
+        content.code = textwrap.dedent("\n".join(lines[span(lines, *bounds)]))
+    if content.code or is_in_file:
+        for mark in entry.get("mark", []):
+            content.view.setdefault("marks", []).append(line_with(mark, content.code.splitlines()))
+
+    def outputs_of(cell: Any) -> list[Any]:
+        return outputs_after(edit, cell, records) if edit else list(cell.get("outputs", []))
+
     if "output" in entry:
-        if not 1 <= entry["output"] <= len(source.get("outputs", [])):
+        if not 1 <= entry["output"] <= len(outputs_of(source)):
             raise Mistake(f'there is no output {entry["output"]}; run the notebook, or correct "output"')
-        slide.cells.append(new_code_cell(outputs=[source.outputs[entry["output"] - 1]]))
-    texts = [quoted(beginning, source) for beginning in entry.get("quote", [])]
-    texts += [filled(entry["text"], source)] if "text" in entry else []
-    slide.cells += [text_cell(text, source) for text in texts]
+        content.outputs = [outputs_of(source)[entry["output"] - 1]]
+    has_parts = content.code or content.outputs or "text" in entry or entry.get("quote") or entry.get("choices")
+    content.is_whole_cell = not has_parts and ("cell" in entry or not is_in_file)
+    described = show_view(content, results(source) if content.is_whole_cell else content.outputs)
+
+    def printed(name: str | None) -> str:
+        if name is None and is_in_file and "set" in entry:
+            return described
+        return "\n".join(map(plain, outputs_of(cell_named(name, cells, "in") if name else source)))
+
+    content.title = filled(entry["title"], printed)
+    content.texts = [quoted(beginning, source) for beginning in entry.get("quote", [])]
+    content.texts += [filled(entry["text"], printed)] if "text" in entry else []
     if entry.get("choices"):
         if not (offered := choices(carrier) or choices(source)):
             raise Mistake('the cell has no question with choices; remove "choices"')
-        slide.cells += offered
-    slide.cells = slide.cells or [whole(source)]
-    return slide
+        content.texts += offered
+    return content
 
 
-def choices(cell: Any) -> list[Any]:
+def show_view(content: Content, outputs: list[Any]) -> str:
+    """Finds the positions of the controls and the step, and returns the text of the outputs at those positions."""
+    positions, step = content.view.get("set", {}), content.view.get("step")
+    described, sentence = "\n".join(map(plain, outputs)), ""
+    pages = "".join(output.get("data", {}).get("text/html", "") for output in outputs)
+    try:
+        page = page_at(pages, positions)
+        described = text_of(page) if positions else described
+        if step is not None:
+            found = chosen(film_in(page), step)
+            content.view["step"], sentence = found.number, found.sentence
+    except Mistake as mistake:
+        if isinstance(step, str):
+            raise
+        content.mistakes.append(str(mistake))
+
+    if outputs and not has_tag(content.source, "nbval-ignore-output"):
+        content.seen[f'the output of the cell "{content.source.get("id")}"'] = described + sentence
+    return described
+
+
+def edit_named(name: str, cells: list[Any]) -> Any:
+    """The first edit of the cell with this id, or the one whose number follows the id."""
+    proposer, _, number = name.partition(" ")
+    edits = {str(at): edit for at, edit in enumerate(stated(cell_named(proposer, cells, "edit"), "edits"), 1)}
+    edit = edits.get(number.strip() or "1")
+    if not isinstance(edit, dict) or not all(isinstance(edit.get(key), str) for key in ("cell", "old", "new")):
+        raise Mistake(f'the cell "{proposer}" states no such edit; correct "edit"')
+    return edit
+
+
+def outputs_after(edit: Any, cell: Any, records: list[Any]) -> list[Any]:
+    if not (record := record_of(edit, records)):
+        raise Mistake("no outputs of its edit are saved for this code; run `pillars accept`")
+    runs = {run["id"]: run["outputs"] for run in record["cells"]}
+    if cell.get("id") not in runs:
+        raise Mistake(f'its edit runs only {", ".join(runs)}; name one of these under "cell"')
+    return list(runs[cell.id])
+
+
+def show_edit(content: Content, edit: Any, code: str, bounds: list[str]) -> None:
+    """Shows the old lines and the new ones: within the bounds, or else with some lines around them."""
+    if code.count(edit["old"]) != 1:
+        raise Mistake(f'the cell "{edit["cell"]}" does not have `{edit["old"]}` once; correct the edit')
+    compared = difflib.ndiff(code.splitlines(), code.replace(edit["old"], edit["new"]).splitlines())
+    # Of a deleted statement, a comment may be left.
+    lines = [line for line in compared if line[0] in " -" or (line[0] == "+" and line[1:].partition("//")[0].strip())]
+
+    changed = [at for at, line in enumerate(lines) if line[0] != " "] or [0]
+    around = slice(max(0, changed[0] - LINES_AROUND_EDIT), changed[-1] + LINES_AROUND_EDIT + 1)
+    lines = list(dropwhile(str.isspace, lines[span([line[2:] for line in lines], *bounds) if bounds else around]))
+    if all(line[0] == " " for line in lines):
+        raise Mistake('the edit changes none of the lines that are shown; correct "from" and "to"')
+
+    content.code = textwrap.dedent("\n".join(line[2:] for line in lines))
+    content.view["deleted"] = [at for at, line in enumerate(lines) if line[0] == "-"]
+    content.view["marks"] = [at for at, line in enumerate(lines) if line[0] == "+"]
+    content.seen["its edit"] = "\n".join(lines)
+
+
+def choices(cell: Any) -> list[str]:
     """A lettered list for each of the cell's questions."""
     lists, questions = [], stated(cell, "questions")
     for question in questions:
         if isinstance(question, dict) and question.get("choices"):
             items = "".join(f"<li>{html.escape(str(choice))}</li>" for choice in question["choices"])
             name = question.get("name", "") if len(questions) > 1 else ""
-            lists.append(text_cell(f'{name}\n\n<ol class="choices">{items}</ol>'))
+            lists.append(f'{name}\n\n<ol class="choices">{items}</ol>')
     return lists
 
 
@@ -93,10 +190,10 @@ def line_with(text: str, lines: list[str], start: int = 0) -> int:
     for at in range(start, len(lines)):
         if text in lines[at]:
             return at
-    raise Mistake(f'no line contains `{text}`; correct "lines" or "mark"')
+    raise Mistake(f"no line contains `{text}`; correct the text that the slide looks for")
 
 
-def excerpt(lines: list[str], first: str, last: str | None = None) -> str:
+def span(lines: list[str], first: str, last: str | None = None) -> slice:
     """The lines from the one with `first` to the one with `last`, or else to the end of its block of formatted code."""
 
     def depth(line: str) -> int:
@@ -114,7 +211,7 @@ def excerpt(lines: list[str], first: str, last: str | None = None) -> str:
             if depth(line) < depth(lines[start]) or (depth(line) == depth(lines[start]) and not goes_on):
                 break
             end = at
-    return textwrap.dedent("\n".join(lines[start : end + 1]))
+    return slice(start, end + 1)
 
 
 def quoted(beginning: str, cell: Any) -> str:
@@ -123,32 +220,3 @@ def quoted(beginning: str, cell: Any) -> str:
         if paragraph.startswith(beginning):
             return paragraph
     raise Mistake(f'no paragraph begins with `{beginning}`; correct "quote"')
-
-
-def filled(text: str, cell: Any) -> str:
-    """Replaces `{{mean wait: #}}` by the number that stands so in the cell's outputs. `*` passes over a number."""
-
-    def pattern(words: str) -> str:
-        return MEASURED.join(r"\s+".join(map(re.escape, re.split(r"\s+", part))) for part in words.split("*"))
-
-    def number(placeholder: re.Match[str]) -> str:
-        printed = "\n".join(map(plain, cell.get("outputs", [])))
-        # A match does not begin inside a number.
-        found = re.findall(rf"(?!(?<=[\d.])\d){pattern(placeholder[1])}({MEASURED}){pattern(placeholder[2])}", printed)
-        if len(found) != 1:
-            raise Mistake(f"{placeholder[0]} fits {len(found)} places in the outputs; make it fit one")
-        return str(found[0])
-
-    # A line does not end between a number and its per cent sign.
-    return re.sub(r"(?<=\d) %", "\u00a0%", PLACEHOLDER.sub(number, text))
-
-
-def numbers_in(text: str) -> set[float]:
-    digits = re.sub(r"(?<=\d)(_|\{,\})(?=\d)", "", PLACEHOLDER.sub("", text))
-    return {float(number.replace(",", "")) for number in re.findall(rf"(?<![\w.#]){NUMBER}", digits)}
-
-
-def unfounded(entry: dict[str, Any], cells: list[Any]) -> list[float]:
-    """The numbers that are typed on a slide, and stand neither in the text nor in the code of these cells."""
-    known = numbers_in("\n".join(cell.source for cell in cells))
-    return sorted(numbers_in(f"{entry['title']}\n{entry.get('text', '')}") - known)

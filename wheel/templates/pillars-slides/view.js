@@ -7,6 +7,7 @@
  * @property {Record<string, string>} [set] the positions of sliders and menus, by their labels
  * @property {number[]} [crop] the part of a picture that is shown, in per cent of its height from the top
  * @property {number[]} [marks] the lines of code that are highlighted
+ * @property {number[]} [deleted] those that are struck out
  * @property {boolean} [isOptional] the slide is shown only with `?code`
  *
  * @typedef {HTMLElement & {fit(): void, controls: import("../../../src/library/pillars/display/motion/controls.js").Controls}} Film
@@ -65,7 +66,7 @@ function turnTo(control, text) {
  * Returns a sentence for each part of the view that the figure does not have.
  * @type {(slide: HTMLElement, view: View) => Promise<string[]>}
  */
-async function showView(slide, { set = {}, step, crop, marks = [] }) {
+async function showView(slide, { set = {}, step, crop, marks = [], deleted = [] }) {
   const mistakes = [];
   for (const [label, text] of Object.entries(set)) {
     const control = controlsIn(slide).find((it) => labelOf(it) === label);
@@ -87,8 +88,10 @@ async function showView(slide, { set = {}, step, crop, marks = [] }) {
     slide.classList.add("cropped");
   }
   const code = slide.querySelector(".jp-InputArea-editor pre");
-  if (code && marks.length) {
-    code.innerHTML = code.innerHTML.split("\n").map((line, at) => (marks.includes(at) ? `<mark>${line}</mark>` : line)).join("\n");
+  if (code && marks.length + deleted.length) {
+    /** @type {(line: string, at: number) => string} */
+    const shown = (line, at) => (deleted.includes(at) ? `<del>${line}</del>` : marks.includes(at) ? `<mark>${line}</mark>` : line);
+    code.innerHTML = code.innerHTML.split("\n").map(shown).join("\n");
   }
   return mistakes;
 }

@@ -1,0 +1,94 @@
+"""What `pillars slides --text` and `--confirm` write."""
+
+import shutil
+from pathlib import Path
+from typing import Any
+
+import nbformat
+
+from .cells import headings, results, slide_type
+from .confirmation import with_confirmation
+from .mistake import Mistake
+from .script import DECK, Beside, Script, deck_file, text_in
+from .text import as_text, entries_in
+from .titles import title_of
+
+
+def replace(file: Path, text: str) -> None:
+    """A full disk or an interrupt leaves the old file whole."""
+    file = file.resolve()
+    file.parent.mkdir(exist_ok=True)
+    draft = file.with_name(f".{file.name}.new")
+    draft.write_text(text, "utf-8")
+    if file.exists():
+        shutil.copymode(file, draft)
+    draft.replace(file)
+
+
+def sound_script(file: Path, notebook: Any) -> Script:
+    script = Script(notebook.cells, Beside.of(file, notebook))
+    if script.mistakes:
+        raise Mistake("\n".join(script.mistakes))
+    return script
+
+
+def confirm(file: Path, notebook: Any) -> Path:
+    script = sound_script(file, notebook)
+    if not script.beside.deck:
+        raise Mistake(f"there is no deck {deck_file(file)} to confirm: `pillars slides --text` writes it")
+    # A copy of a notebook gets a deck of its own, and leaves that of its original alone.
+    replace(deck_file(file), with_confirmation(text_in(script.beside.deck), script.fingerprints))
+    return deck_file(file)
+
+
+def write_text(file: Path, notebook: Any) -> Path:
+    """Gives the notebook a deck file: that of its original, the slides in its metadata, or else a draft."""
+    target, original = deck_file(file), Beside.of(file, notebook).deck
+    if target.exists():
+        if original != target:
+            raise Mistake(f"{target} exists, but is not this notebook's deck: move it away")
+        return target
+
+    if original and original.is_file():
+        replace(target, text_in(original))
+        return target
+    if notebook.nbformat_minor < 5:
+        raise Mistake("its cells have no ids, by which slides name them: save it with JupyterLab 4")
+
+    script = sound_script(file, notebook)
+    parts, heading, opens_column = [], file.stem, True
+    for cell in script.cells:
+        heading = [heading, *(text for _, text in headings(cell))][-1]
+        if script.slides:
+            own = [(it.entry.keys, it.entry.opens_column) for it in script.slides if it.carrier is cell]
+        else:
+            own = [(keys, f"# {heading}" not in parts and not at) for at, keys in enumerate(drafts(cell, heading))]
+        for keys, is_first in own:
+            parts += [f"# {heading}"] * (is_first or opens_column) + [as_text(keys, cell.id)]
+            opens_column = False
+            if len(entries_in(parts[-1], f'the cell "{cell.id}"')) != 1:
+                raise Mistake(f'a slide of the cell "{cell.id}" has a heading in its text: begin that with ###')
+    replace(target, "\n\n".join(parts or [f"## {heading}"]) + "\n")
+
+    move_out(script)
+    notebook.metadata[DECK] = file.stem
+    replace(file, nbformat.writes(notebook) + "\n")
+    return target
+
+
+def drafts(cell: Any, heading: str) -> list[dict[str, Any]]:
+    """A slide for each result of a cell that has no slide type."""
+    shown = [] if slide_type(cell) else results(cell)
+    return [{"title": title_of(output) or heading, "output": cell.outputs.index(output) + 1} for output in shown]
+
+
+def move_out(script: Script) -> None:
+    """Removes the written slides from the metadata. The cells that joined a slide still do."""
+    if any(slide_type(cell) in ("slide", "subslide") for cell in script.cells) or script.slides:
+        for cell in script.cells:
+            if not slide_type(cell):
+                cell.metadata["slideshow"] = {"slide_type": "-"}
+    for cell in {id(slide.carrier): slide.carrier for slide in script.slides}.values():
+        del cell.metadata["slideshow"], cell.metadata.pillars["slides"]
+        if not cell.metadata.pillars:
+            del cell.metadata["pillars"]

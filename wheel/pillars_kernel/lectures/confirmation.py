@@ -1,0 +1,21 @@
+"""No program can tell whether "doubles" is still true. So a deck ends with a hash of each thing that its author saw."""
+
+import hashlib
+import re
+import textwrap
+
+COMMENT = re.compile(r"<!-- Confirmed by [^\n]*\n([0-9a-f\s]*)-->\s*")
+
+
+def fingerprint(name: str, content: str) -> str:
+    return hashlib.sha256(" ".join([name, *content.split()]).encode()).hexdigest()[:6]
+
+
+def confirmed(text: str) -> set[str] | None:
+    comment = COMMENT.search(text)
+    return set(comment[1].split()) if comment else None
+
+
+def with_confirmation(text: str, fingerprints: list[str]) -> str:
+    lines = textwrap.fill(" ".join(dict.fromkeys(fingerprints)), 120)
+    return f"{COMMENT.sub('', text).rstrip()}\n\n<!-- Confirmed by `pillars slides --confirm`:\n{lines}\n-->\n"

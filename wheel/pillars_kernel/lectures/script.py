@@ -1,0 +1,150 @@
+"""The written slides of a notebook, from its deck file and its cells' metadata, and what is wrong with them.
+
+`pillars check` runs this without any package, so it and its imports use only Python's standard library."""
+
+import sys
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from .cells import is_private, sections, slide_type, stated
+from .confirmation import confirmed, fingerprint
+from .edits import saved
+from .mistake import Mistake
+from .quantities import grounds
+from .text import Entry, entries_in
+from .written import Content, cell_named, written
+
+# In a notebook's metadata: the name of its deck, which a copy with another name or in another folder keeps.
+DECK = "pillars_slides"
+CHAPTERS = (Path(__file__).resolve().parents[3] / "notebooks", Path(sys.prefix, "share/pillars/source/notebooks"))
+
+
+def deck_file(notebook: Path) -> Path:
+    return notebook.parent / "slides" / f"{notebook.stem}.md"
+
+
+def text_in(file: Path) -> str:
+    content = file.read_bytes()
+    try:
+        text = content.decode("utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig")
+    except UnicodeError:
+        raise Mistake(f"{file} is not in UTF-8: save it again with that encoding") from None
+    return text.replace("\r\n", "\n")
+
+
+@dataclass
+class Beside:
+    """What other files hold for a notebook: its deck, and the outputs of its edits."""
+
+    deck: Path | None = None
+    records: list[Any] = field(default_factory=list)
+    # A file in the deck's place that belongs to another program, or to a later version of the notebook.
+    stranger: Path | None = None
+
+    @staticmethod
+    def of(file: Path, notebook: Any) -> "Beside":
+        name = notebook.metadata.get(DECK)
+        originals = [folder / f"{name}.ipynb" for folder in (file.parent, *CHAPTERS) if name]
+        decks = [deck_file(it) for it in (file, *originals)]
+        deck = next((it for it in decks if it.is_file()), decks[1] if name else None)
+        records: list[Any] = next(filter(None, (saved(it, notebook) for it in (file, *originals))), [])
+
+        if deck and not name:
+            has_settings = b"```slide" in deck.read_bytes().replace(b"\0", b"").lower()
+            if not has_settings or any(stated(cell, "slides") for cell in notebook.cells):
+                return Beside(None, records, stranger=deck)
+        return Beside(deck, records)
+
+
+@dataclass
+class Written:
+    entry: Entry
+    # The cell at which the slide stands.
+    carrier: Any
+    content: Content
+
+
+class Script:
+    def __init__(self, cells: list[Any], beside: Beside) -> None:
+        self.cells = [cell for cell in cells if not is_private(cell)]
+        self.beside = beside
+        self.sections = {id(cell): section for section in sections(self.cells) for cell in section}
+        self.slides: list[Written] = []
+        self.confirmed: set[str] | None = None
+        self.fingerprints: list[str] = []
+        # A mistake or an outdated slide fails the check. A remark does not.
+        self.mistakes: list[str] = []
+        self.outdated: list[str] = []
+        self.remarks: list[str] = []
+
+        if beside.stranger:
+            self.remarks.append(
+                f"{beside.stranger} is not used: it has no ```slide block, or cells have their own slides"
+            )
+        try:
+            if beside.deck:
+                self.add_file(beside.deck)
+        except Mistake as mistake:
+            self.mistakes.append(str(mistake))
+        for cell in self.cells:
+            for number, keys in enumerate([] if slide_type(cell) in ("skip", "notes") else stated(cell, "slides"), 1):
+                place = f'slide {number} of the cell "{cell.get("id")}"'
+                self.add(Entry(keys, place, number == 1 and slide_type(cell) == "slide"), cell)
+
+    def add_file(self, file: Path) -> None:
+        if not file.is_file():
+            raise Mistake(f'the deck {file} is missing: put it back, or remove "{DECK}" from the notebook\'s metadata')
+        text = text_in(file)
+        entries = entries_in(text, str(file))
+        shown = [cell for cell in self.cells if slide_type(cell) not in ("skip", "notes")]
+        if not entries or not shown:
+            raise Mistake(f"{file} gives no slide: begin each with `## A statement`, and do not skip all cells")
+
+        self.confirmed = confirmed(text)
+        if self.confirmed is None:
+            self.remarks.append(f"{file} is not confirmed, so its words can drift: run `pillars slides --confirm`")
+        for entry in entries:
+            self.add(entry, self.slides[-1].carrier if self.slides else shown[0])
+
+    def add(self, entry: Entry, carrier: Any) -> None:
+        """Adds the slide at the cell that it names, or else at `carrier`."""
+        try:
+            if entry.mistakes:
+                raise Mistake(entry.mistakes[0])
+            if entry.line and (name := entry.at or entry.keys.get("cell")):
+                carrier = cell_named(name, self.cells, "at" if entry.at else "cell")
+            if (kind := slide_type(carrier)) in ("skip", "notes"):
+                self.remarks.append(f'{entry.place} is not shown: the cell "{carrier.id}" has the slide type {kind}')
+                return
+            content = written(entry.keys, carrier, self.cells, self.beside.records, is_in_file=bool(entry.line))
+        except Mistake as mistake:
+            self.mistakes.append(f"{entry.place} is left out: {mistake}")
+            return
+
+        slide = Written(entry, carrier, content)
+        self.slides.append(slide)
+        self.mistakes += [f"{entry.place} is wrong: {mistake}" for mistake in content.mistakes]
+        self.compare(slide)
+
+    def compare(self, slide: Written) -> None:
+        """Compares what is typed on the slide with the notebook."""
+        entry, carrier, seen = slide.entry, slide.carrier, dict(slide.content.seen)
+        for number, sentences in grounds(entry.keys, [*self.sections[id(carrier)], slide.content.source]).items():
+            seen[f"the number {number:g} or what the notebook says of it"] = " ".join(sentences)
+            if not sentences:
+                # Metadata has always been free to have such numbers.
+                (self.mistakes if entry.line else self.remarks).append(
+                    f"{entry.place} says {number:g}, but its section does not; "
+                    f'take it from the outputs, make them agree, or list it under "given"'
+                )
+        if not entry.line:
+            return
+
+        prints = {name: fingerprint(f"{carrier.get('id')} {name}", content) for name, content in seen.items()}
+        self.fingerprints += prints.values()
+        if self.confirmed is not None and (new := [name for name, it in prints.items() if it not in self.confirmed]):
+            self.outdated.append(
+                f"{entry.place}, “{slide.content.title}”, may be outdated: {new[0]} is new or has changed; "
+                "read the slide, and then run `pillars slides --confirm`"
+            )
