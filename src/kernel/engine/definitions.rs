@@ -8,6 +8,14 @@
 //! - Statics keep their values and types their identity (`identity`); if they cannot, the cell says so (`resets`). But
 //!   the statics of a cell that runs again start afresh.
 //! - An import that is used without being named, such as a trait, counts for definitions that are made after it (`scopes`).
+//!
+//! The program is split into crates, because compiling all of it for each change would be slow. No
+//! code marks a crate as outdated, since a change gives it a new name (`crates`). To recompile more,
+//! add a dependency in `Scopes::needs_of`. Plain functions of several cells are joined into one crate
+//! when they must be compiled again, or form a long chain (`placement`).
+//!
+//! Inside a generic type such as `Peekable`, a type's layout includes the associated types and
+//! constants of its `impl`s.
 
 mod content;
 mod crates;

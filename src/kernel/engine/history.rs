@@ -1,5 +1,21 @@
 //! The statements that made the tied variables. Later programs contain them as code that never runs. From them the compiler
 //! infers the types that cannot be written, and checks each borrow as it would in one function.
+//!
+//! ```text
+//! [1] let mut loads = vec![0.5, 0.8];
+//! [2] let first = &loads[0];
+//! [3] loads.push(0.9);
+//! ```
+//!
+//! Cell 2 needs to know only the type of `loads`. But no type tells cell 3 that `first` points into
+//! the vector, which `push` may move. So the program of cell 3 also contains, in code that never
+//! runs, the statement of cell 2, then its own, and then a use of `first`. The borrow checker
+//! rejects that use. The engine concludes that cell 3 ends `first`, and compiles the cell again
+//! without it. A later cell that names `first` gets an error.
+//!
+//! A variable stays at one address until a cell moves it. It is *plain* if it borrows nothing and
+//! its type can be written. Any other variable is *tied*, and the statements that bind or use it
+//! are its *history*. A value is dropped only when no history mentions it.
 
 use crate::parse::words;
 use crate::step::{Chunk, written};

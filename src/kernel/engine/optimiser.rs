@@ -1,4 +1,21 @@
 //! Makes the optimised builds that replace quick ones, when a cell runs for long enough to need them.
+//!
+//! Four fifths of the machine code of ABD are instances of `BTreeMap`. Optimising them takes
+//! several times as long as most checks of the protocol run. So a crate that belongs to a protocol
+//! first gets a *quick build*, at level 0. Other crates and the statements are always compiled
+//! against that build, so no cache key depends on timing.
+//!
+//! | step | where |
+//! |---|---|
+//! | The text must allow a quick build, and so must its statics and stack frames. | `src/kernel/parse/protocol.rs`, `definitions/needs.rs` |
+//! | When a cell runs long, the same source is compiled at level 3. Both builds have the same crate name, and so the same types and symbols. | this file |
+//! | The engine pairs the functions of the two libraries, and writes the pairs to a file. | `src/kernel/process/functions.rs`, `src/shared/ipc/replacement.rs` |
+//! | The process that runs cells loads the optimised library, and overwrites the old addresses in the vtables and import tables of all cells. | `src/library/pillars/runtime/builds.rs`, `src/shared/unix/redirect.rs` |
+//!
+//! The next call of a handler is then optimised, even in a running simulation. A call that has
+//! begun stays in its build, which is why other definitions, such as a numeric loop, are optimised
+//! at once. Rustc's incremental compilation is not used: it cannot help the first run, or an edit
+//! that gives the crate a new name.
 
 use crate::compiler::cache::Entry;
 use crate::compiler::{Compile as _, Compiler, Needed, Source};

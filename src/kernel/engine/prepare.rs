@@ -10,6 +10,35 @@
 //! | the notebook | what the cell needs, although no cell above it defines that | `rerun` |
 //!
 //! A fact of one level discards those of the narrower ones. Each level has finitely many facts, so the loop ends.
+//!
+//! # Why a cell is compiled more than once
+//!
+//! Statements take one run of rustc, and so do the definitions of a cell; each `static` takes one
+//! of its own. Crates that do not need each other are compiled side by side. `:timing` counts the
+//! runs, and `PILLARS_LOG=debug` logs each. Further runs have these reasons:
+//!
+//! | reason | where |
+//! |---|---|
+//! | the cell moves a variable, binds or ends a borrow, or awaits something inside a macro | `statements/learn.rs` |
+//! | the cell changes a variable that has many borrowers | `statements/layout.rs` |
+//! | the cell uses something that no cell above it defines | `session/notebook/rerun.rs` |
+//! | definitions of other cells use what has changed, or do not compile with it | `definitions/fit.rs` |
+//! | the cell has an error, and is compiled as the user wrote it for the error message | `statements/rejection.rs`, `definitions/needs.rs`, `syntax.rs` |
+//! | a macro call at the top level may expand to definitions; `:timing` does not count this run | `definitions/expansion.rs` |
+//! | the code needs an older edition of Rust | `compiler/edition.rs` |
+//! | a data frame stands where `Rich` or `Into<Table>` is expected | `compiler/frames.rs` |
+//! | a new variable has a type from `:dep`, which may be private, or from a crate that cells cannot name | `compiler/added.rs` |
+//! | a compiler that was started in advance reports an ambiguous name | `by_waiting` in `compiler.rs` |
+//! | later cells cannot write the type of a new variable, or the last expression never returns | `statements.rs` |
+//! | the cell leaves a type open, or settles one | `settle.rs` |
+//! | the cell imports all names of a crate from `:dep`, which may replace standard ones | `definitions/imports.rs` |
+//! | the cell ran for more than 0.3 s, and is compiled again with optimisation; `:timing` does not count this run in the background | `interpreter/run.rs` |
+//! | a quick build has a static or a large stack frame, or the cell needs the optimised build from its start | `definitions/needs.rs`, `interpreter.rs` |
+//! | a missing name is one of polars | `interpreter/polars.rs` |
+//! | type inference fails, and may succeed without the library's dependencies | `plain.rs` |
+//!
+//! A cell that includes a file or reads the compiler's environment is compiled each time it runs
+//! (`Compiler::key`).
 
 use crate::compiler::Compiler;
 use crate::errors::{Refusal, refusal};

@@ -8,6 +8,15 @@
 //! | `report` | tells the user |
 //!
 //! `interpreter/replay.rs` drives the new process.
+//!
+//! Only a run that has touched nothing but plain data (`definitions/content.rs`) can be needless. A
+//! run with a side effect is skipped, which puts in doubt all values that may share state with its
+//! own. The process notices effects because those calls of the C library are redirected
+//! (`src/shared/unix/effects.rs`), and during a replay it ends rather than have one.
+//!
+//! Sleeps and joins are redirected in the same way, so that an interrupt can unwind them. A wait
+//! for a channel must not unwind, so interrupting it restarts the process
+//! (`src/library/pillars/runtime/waits/standard.rs`).
 
 pub mod doubt;
 pub mod ledger;

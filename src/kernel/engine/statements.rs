@@ -1,5 +1,9 @@
 //! Compiles the steps of a cell. Only the compiler knows which variables they move or borrow. If it rejects a generated line
 //! for such a reason, the program is generated without that line and compiled again.
+//!
+//! The types of new variables come from the compiler's MIR listing. A `let` without a known type
+//! waits for the cell that settles it (`settle.rs`), and a number with a default type is computed
+//! again from pure statements (`session/recipes.rs`).
 
 pub mod codegen;
 pub(crate) mod effect;

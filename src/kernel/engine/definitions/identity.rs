@@ -4,6 +4,21 @@
 //! A crate makes *promises*: which definitions it has, and all that the layouts of its types depend on, including the types
 //! of closures. A new version takes the name of the old one only if it makes all the old promises. So it may have more
 //! definitions and other bodies of plain functions, and code that compiled with the old version compiles with the new one.
+//!
+//! ```text
+//! [1] struct Job { size: u32 }
+//!     let kept: Box<dyn std::any::Any> = Box::new(Job { size: 1 });
+//! [2] impl Job { fn cost(&self) -> u32 { 2 * self.size } }
+//! [3] struct Job { size: u32, owner: String }
+//! ```
+//!
+//! The `impl` of cell 2 must stand beside `Job`, so the crate's text changes. If its name changed
+//! too, `kept.is::<Job>()` would become false, although it is true in one program. After cell 3 it
+//! must be false, or a downcast would read a `String` that is not there. So the crate keeps its
+//! name in cell 2, and gets a new one in cell 3.
+//!
+//! A static gets a linker symbol made from its text and its layout (`src/kernel/parse/symbols.rs`),
+//! and the dynamic loader binds every build to the first copy (`src/kernel/process/statics.rs`).
 
 use super::definition::{Definition, Fresh};
 use super::scopes::{Scopes, Uses};

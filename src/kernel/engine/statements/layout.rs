@@ -1,4 +1,8 @@
 //! Resolves the names in a program's steps to variables, and inserts the steps that take a variable out of the store.
+//!
+//! A cell that only reads a variable cannot end a shared borrow of it. So if a variable has many
+//! borrowers, the check holds a shared borrow of its own, and leaves their histories out. If the
+//! compiler rejects that, the cell is checked with all of them.
 
 use super::facts::Facts;
 use crate::history::Group;

@@ -3,6 +3,10 @@
 //! Each value gets a *fingerprint*: a digest of its statement, of the definitions that this may use, and of the fingerprints
 //! of the values that it reads. Comments and the boundaries of cells do not enter it. Equal fingerprints mean equal values,
 //! unless a file, a clock or a thread has interfered.
+//!
+//! After `costs.push(rate);`, for example, the fingerprint of `costs` is a digest of that statement
+//! and of the fingerprints of `costs` and `rate`. That the statement changes `costs` comes from the
+//! compiler, which reports each `mut` that a program does not need.
 
 use super::Notebook;
 use super::text::{Class, Known, TEST, Text};
