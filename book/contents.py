@@ -10,6 +10,7 @@ from book import ROOT, BookError
 SOLUTIONS = [ROOT / folder for folder in ("notebooks/exercises", "notebooks/store/solved", "tests")]
 PART = re.compile(r"\| \*\*(.+?)\*\* \|")
 CHAPTER = re.compile(r"\| \[(.+?)\]\(\.\./(notebooks/[^)#]+\.ipynb)\)( ◇)? \| (.*?) ?\|")
+GUIDE = re.compile(r"\| \[(.+?)\]\(([^)#]+)\.md\) \|")
 
 
 @dataclass(frozen=True)
@@ -31,7 +32,7 @@ class Part:
 class Book:
     title: str
     parts: list[Part]
-    guides: list[Page]
+    manual: list[Part]
     repository: str | None
     has_api: bool = False
     has_slides: bool = False
@@ -39,6 +40,10 @@ class Book:
     @property
     def notebooks(self) -> list[Page]:
         return [page for part in self.parts for page in part.pages]
+
+    @property
+    def guides(self) -> list[Page]:
+        return [page for part in self.manual for page in part.pages]
 
     @property
     def pages(self) -> dict[str, Page]:
@@ -54,7 +59,7 @@ def book(title: str, chosen: list[Path], repository: str | None, has_guides: boo
     parts = course((ROOT / "docs/chapters.md").read_text("utf-8"))
     if chosen:
         parts = [Part("Chapters", selection(chosen, [page for part in parts for page in part.pages]))]
-    made = Book(" ".join(title.split()), parts, guides(readme) if has_guides else [], repository)
+    made = Book(" ".join(title.split()), parts, manual(readme) if has_guides else [], repository)
     for page in made.notebooks:
         check_notebook(page.source)
     return made
@@ -76,13 +81,21 @@ def course(table: str) -> list[Part]:
     return [part for part in parts if part.pages]
 
 
-def guides(readme: str) -> list[Page]:
-    """The guides in the order of the README's table of them, and then the README and the pages beside it."""
-    rows = "".join(line for line in readme.splitlines() if line.startswith("|")).split("you want to")[-1]
-    files = [*sorted(ROOT.glob("docs/*.md")), *sorted(ROOT.glob("*.md"))]
-    names = [file.relative_to(ROOT).as_posix() for file in files]
-    names.sort(key=lambda name: (name != "docs/install.md", f"({name}" not in rows, rows.find(f"({name}")))
-    return [Page(ROOT / name, name.removesuffix(".md"), "About Pillars" * (name == "README.md")) for name in names]
+def manual(readme: str) -> list[Part]:
+    """The guides as the README's table groups them, and then the pages that it does not list."""
+    parts: list[Part] = []
+    for line in readme.splitlines():
+        if part := PART.match(line):
+            parts.append(Part(part[1]))
+        elif parts and (row := GUIDE.match(line)):
+            parts[-1].pages.append(Page(ROOT / f"{row[2]}.md", row[2], row[1]))
+
+    listed = {page.source for part in parts for page in part.pages}
+    others = Part("About")
+    for file in sorted({*ROOT.glob("docs/*.md"), *ROOT.glob("*.md")} - listed):
+        name = file.relative_to(ROOT).as_posix().removesuffix(".md")
+        others.pages.append(Page(file, name, "About Pillars" if name == "README" else ""))
+    return [*parts, others]
 
 
 def selection(chosen: list[Path], known: list[Page]) -> list[Page]:

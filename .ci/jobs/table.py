@@ -140,7 +140,7 @@ READS: dict[str, tuple[str, ...]] = {
     "test_doubts": ("docs/estimates.md",),
     "test_experiments": ("docs/experiments.md",),
     "test_first_start": ("notebooks/0[01]-*",),
-    "test_guide": ("docs/students.md",),
+    "test_guide": ("README.md", "docs/library.md", "docs/protocols.md", "docs/students.md"),
     "test_live": (),
     "test_invitations": ("notebooks/0[0156]-*",),
     "test_underlines": (),

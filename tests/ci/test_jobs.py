@@ -126,6 +126,6 @@ def test_the_real_table_names_only_what_exists():
 
     groups = {word for name in names for word in name.split()} | {*table.PARTS, *os.listdir(ROOT / "tests/clients")}
     assert {*table.NEEDS, *table.PREFIXES, *table.ALONE, *table.READS} <= groups
-    files = [str(it.relative_to(ROOT)) for folder in ("docs", "notebooks") for it in (ROOT / folder).iterdir()]
+    files = [str(it.relative_to(ROOT)) for folder in (".", "docs", "notebooks") for it in (ROOT / folder).iterdir()]
     for pattern in {pattern for job in jobs for pattern in job.reads}:
         assert any(stamps.matches(file, (pattern,)) for file in files), pattern

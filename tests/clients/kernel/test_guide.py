@@ -10,6 +10,7 @@ pytestmark = pytest.mark.run
 GUIDE = pathlib.Path(__file__).parents[3] / "docs/students.md"
 README = GUIDE.parents[1] / "README.md"
 PROTOCOLS = GUIDE.with_name("protocols.md")
+LIBRARY = GUIDE.with_name("library.md")
 BLOCK = re.compile(r"^```(rust|text)\n(.*?)\n```$|^(\|[^\n]*\|)$", re.DOTALL | re.MULTILINE)
 CODE = re.compile(r"^`(.+?)`")
 
@@ -66,6 +67,11 @@ class Guide(OneKernel):
     def test_the_guide_to_protocols_shows_what_it_says(self):
         found = steps(re.sub(r"(?m)^\|.*$", "", PROTOCOLS.read_text()))
         self.assertEqual(len(found), 14)
+        self.follow(found)
+
+    def test_the_examples_of_the_library_run(self):
+        found = steps(re.sub(r"(?m)^\|.*$", "", LIBRARY.read_text()))
+        self.assertEqual(len(found), 6)
         self.follow(found)
 
     def test_a_handler_that_fails_is_reported_and_costs_no_variable(self):
