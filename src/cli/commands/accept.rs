@@ -12,13 +12,14 @@ use crate::notebook::broken::{self, Purpose};
 use crate::notebook::compare::{Difference, differences, environments};
 use crate::notebook::document::Document;
 use crate::notebook::execution::{Manner, Outcome, execute};
-use crate::notebook::jupytext;
 use crate::notebook::share::Share;
+use crate::notebook::{jupytext, slides};
 
 /// Run notebooks and save outputs that have changed
 ///
 /// Each change is shown, as by `pillars check`. A notebook in which a cell fails is not changed. If a
 /// notebook proposes edits, as in "Break it", their outputs are saved in the folder `broken` beside it.
+/// Slides that no longer agree with the notebook are named.
 #[derive(Args)]
 pub struct Accept {
     /// Notebooks or folders; a folder means all notebooks in it and its subfolders
@@ -62,7 +63,13 @@ impl Accept {
             Ok(outcome)
         };
         match execute(again, self.manner, Share::default(), Rc::new(finish))? {
-            ExitCode::SUCCESS => broken::follow(&edited, self.manner, Purpose::Save),
+            ExitCode::SUCCESS => {
+                let status = broken::follow(&edited, self.manner, Purpose::Save)?;
+                for notebook in &edited {
+                    slides::check(notebook);
+                }
+                Ok(status)
+            }
             failure => Ok(failure),
         }
     }

@@ -18,7 +18,7 @@ use crate::notebook::compare::{Difference, differences, environments};
 use crate::notebook::document::{Document, cell_name};
 use crate::notebook::execution::{Finish, Manner, Outcome, execute, notebooks};
 use crate::notebook::share::Share;
-use crate::notebook::{executed, jupytext, seeds};
+use crate::notebook::{executed, jupytext, seeds, slides};
 use crate::setup::progress::seconds;
 
 /// Run notebooks and compare the outputs with the saved ones
@@ -26,7 +26,8 @@ use crate::setup::progress::seconds;
 /// Text, tables and vector graphics must match exactly; in bitmap images, small differences are ignored. The versions of
 /// the compiler and of the library's crates are compared too. Outputs of cells with the tag `nbval-ignore-output` are not
 /// compared. `pillars check` never changes a notebook; `pillars accept` saves the new outputs. The exit status is 1 if
-/// something differs or a cell fails. A notebook in one of jupytext's text forms has no outputs, and is only run.
+/// something differs, a cell fails, or a slide is lost or outdated. A notebook in one of jupytext's text forms has no
+/// outputs, and is only run.
 #[derive(Args)]
 pub struct Check {
     /// Notebooks or folders; a folder means all notebooks in it and its subfolders
@@ -77,7 +78,8 @@ impl Check {
             for Difference { cell, what } in &found_here {
                 told!("{name}: {cell}: the output has changed:\n{}", indented(what));
             }
-            let same = environment.is_none() && found_here.is_empty();
+            let of_slides = if outcome == Outcome::Fine { slides::check(kept) } else { vec![] };
+            let same = environment.is_none() && found_here.is_empty() && of_slides.is_empty();
             let differs = outcome == Outcome::Fine && !same;
             let outcome = if differs { Outcome::Failed(None) } else { outcome };
             if outcome == Outcome::Fine && !runs {
@@ -90,7 +92,12 @@ impl Check {
                     seconds(took)
                 );
             }
-            found.borrow_mut().add_test_suite(suite(&now, environment, &found_here, outcome, took));
+            let mut suite = suite(&now, environment, &found_here, outcome, took);
+            if !of_slides.is_empty() {
+                let status = failed(NonSuccessKind::Failure, &of_slides.join("\n"));
+                suite.add_test_case(TestCase::new("slides", status));
+            }
+            found.borrow_mut().add_test_suite(suite);
             Ok(outcome)
         };
         if let Some(folder) = self.junit.as_ref().and_then(|path| path.parent()) {
@@ -141,6 +148,13 @@ pub fn indented(text: &str) -> String {
     text.lines().map(|line| format!("    {line}")).collect::<Vec<_>>().join("\n")
 }
 
+fn failed(kind: NonSuccessKind, what: &str) -> TestCaseStatus {
+    let mut status = TestCaseStatus::non_success(kind);
+    let first = what.lines().find(|line| line.starts_with(['-', '+'])).or(what.lines().next());
+    status.set_message(first.unwrap_or_default()).set_description(what);
+    status
+}
+
 /// A notebook as a suite, each of its code cells as a test.
 fn suite(
     now: &Document,
@@ -151,12 +165,6 @@ fn suite(
 ) -> TestSuite {
     let mut suite = TestSuite::new(now.path.display().to_string());
     suite.set_time(took);
-    let failed = |kind, what: &str| {
-        let mut status = TestCaseStatus::non_success(kind);
-        let first = what.lines().find(|line| line.starts_with(['-', '+'])).or(what.lines().next());
-        status.set_message(first.unwrap_or_default()).set_description(what);
-        status
-    };
     let of_environment = environment
         .map_or_else(TestCaseStatus::success, |other| failed(NonSuccessKind::Failure, &other));
     suite.add_test_case(TestCase::new("environment", of_environment));

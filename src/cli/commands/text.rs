@@ -14,8 +14,8 @@ use crate::notebook::jupytext;
 
 /// Print the cells of a notebook and the text of their outputs, for diffs
 ///
-/// Figures appear as their descriptions; execution counts and other metadata than tags are left out. For `git diff`, put
-/// `*.ipynb diff=pillars` in .gitattributes, and run `git config diff.pillars.textconv "pillars text"`.
+/// Figures appear as their descriptions; execution counts and other metadata than tags and slides are left out. For
+/// `git diff`, put `*.ipynb diff=pillars` in .gitattributes, and run `git config diff.pillars.textconv "pillars text"`.
 #[derive(Args)]
 pub struct Text {
     /// The notebook
@@ -31,7 +31,7 @@ impl Text {
     }
 }
 
-/// A line with the cell's type, id and tags; its source; and its outputs, with `> ` before each line.
+/// A line with the cell's type, id and tags; its source; its outputs, with `> ` before each line; and its slides.
 fn as_text(cell: &Value) -> String {
     let tags = cell["metadata"]["tags"].as_array().into_iter().flatten();
     let head = [&cell["cell_type"], &cell["id"]].into_iter().chain(tags).filter_map(Value::as_str);
@@ -40,6 +40,19 @@ fn as_text(cell: &Value) -> String {
     for line in shown(cell).lines() {
         let _ = writeln!(text, "> {line}");
     }
+
+    if let Some(kind) = cell["metadata"]["slideshow"]["slide_type"].as_str() {
+        let _ = writeln!(text, "% slide type: {kind}");
+    }
+    let slides = &cell["metadata"]["pillars"]["slides"];
+    let slides = slides.as_array().map_or(std::slice::from_ref(slides), Vec::as_slice);
+    for (number, slide) in (1..).zip(slides) {
+        for (key, value) in slide.as_object().into_iter().flatten() {
+            for line in value.as_str().map_or_else(|| value.to_string(), str::to_owned).lines() {
+                let _ = writeln!(text, "% slide {number}, {key}: {line}");
+            }
+        }
+    }
     text + "\n"
 }
 
@@ -47,6 +60,14 @@ fn as_text(cell: &Value) -> String {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn slides_in_the_metadata_are_shown() {
+        let slides = json!([{"title": "41 % wait", "text": "One\nTwo"}]);
+        let cell = json!({"cell_type": "markdown", "source": "A", "metadata": {"pillars": {"slides": slides}}});
+        let lines = "% slide 1, title: 41 % wait\n% slide 1, text: One\n% slide 1, text: Two\n";
+        assert_eq!(as_text(&cell), format!("%% markdown\nA\n{lines}\n"));
+    }
 
     #[test]
     fn pictures_counts_and_erased_outputs_are_left_out() {

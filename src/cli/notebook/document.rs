@@ -102,6 +102,11 @@ impl Document {
         serde_json::from_value(self.root["metadata"][ENVIRONMENT].clone()).ok()
     }
 
+    /// Whether the metadata has the name of a deck file.
+    pub fn names_deck(&self) -> bool {
+        !self.root["metadata"]["pillars_slides"].is_null()
+    }
+
     /// The bytes that Python's `nbformat.write` would write.
     pub fn bytes(&self) -> Result<Vec<u8>> {
         let mut root = self.root.clone();

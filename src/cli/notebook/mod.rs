@@ -13,4 +13,5 @@ pub mod rustfmt;
 pub mod seeds;
 pub mod session;
 pub mod share;
+pub mod slides;
 pub mod spoilers;

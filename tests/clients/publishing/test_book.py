@@ -281,6 +281,7 @@ class Lecturer(Reader):
             new_markdown_cell('<img alt="sketch" src="a%20plot.png" width="200">'),
             new_markdown_cell("```mermaid\nflowchart LR\n  client --> server\n```"),
             *(code(1, jupyter=flags), code(2, tags=tags), code(3, jupyter=flags, tags=tags), code(4)),
+            new_markdown_cell("The exam asks about zebras.", metadata={"tags": ["private"]}),
         ]
         nbformat.write(new_notebook(cells=cells), own / "week 1.ipynb")
         return [
@@ -305,6 +306,10 @@ class Lecturer(Reader):
         self.assertEqual(len([*self.site.glob("notebooks/**/*.html")]), 2 * 3)
         expect(self.open("notebooks/06-cap.html").get_by_role("link", name="chapter 5").first).to_be_visible()
         expect(page.locator(".book-absent", has_text="Chapter 6b").last).to_be_visible()
+
+    def test_a_private_note_is_in_no_file(self):
+        self.assertEqual([it for it in self.site.rglob("*.*") if it.is_file() and b" zebras" in it.read_bytes()], [])
+        self.assertNotIn("zebra", (self.site / "searchindex.js").read_text())
 
     def test_a_download_has_the_shared_files_that_its_notebook_loads(self):
         expect(self.open("notebooks/06-cap.html").get_by_role("link", name="06-cap.zip")).to_be_visible()

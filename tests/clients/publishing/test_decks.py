@@ -12,6 +12,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell, new_output
 ROOT = Path(__file__).parents[3]
 sys.path.insert(0, str(ROOT / "wheel"))
 from pillars_kernel.lectures.deck import Deck
+from pillars_kernel.lectures.script import Beside
 
 pytestmark = pytest.mark.run
 
@@ -35,8 +36,8 @@ def core_chapters():
     return [chapters[number] for number in numbers]
 
 
-def shown(cells):
-    slides = [slide for slide in Deck(cells, "name").slides if not slide.view.get("isOptional")]
+def shown(cells, beside=None):
+    slides = [slide for slide in Deck(cells, "name", beside).slides if not slide.view.get("isOptional")]
     return [(slide.title, [cell.source or cell.outputs for cell in slide.cells]) for slide in slides]
 
 
@@ -50,22 +51,30 @@ class Decks(unittest.TestCase):
     def test_every_core_chapter_has_a_deck_that_agrees_with_it(self):
         for chapter in core_chapters():
             with self.subTest(chapter.name):
-                cells = nbformat.read(chapter, 4).cells
-                deck = Deck(cells, chapter.stem)
-                self.assertEqual((deck.is_automatic, deck.warnings), (False, []))
-                # A cell without a type would be added to the slide before it.
-                self.assertEqual([cell.id for cell in cells if "slideshow" not in cell.metadata], [])
+                notebook = nbformat.read(chapter, 4)
+                deck = Deck(notebook.cells, chapter.stem, Beside.of(chapter, notebook))
+                self.assertEqual((deck.has_file, deck.warnings), (True, []))
+                # A step with a number means something else after each change of the experiment.
+                steps = [slide.entry.keys.get("step", -1) for slide in deck.script.slides]
+                self.assertEqual([step for step in steps if isinstance(step, int) and step != -1], [])
 
     def test_skip_only_skips(self):
         for name in ("06-cap", "05b-staleness"):
             with self.subTest(name):
-                cells = nbformat.read(ROOT / f"notebooks/{name}.ipynb", 4).cells
-                before = shown(cells)
+                notebook = nbformat.read(file := ROOT / f"notebooks/{name}.ipynb", 4)
+                cells, beside = notebook.cells, Beside.of(file, notebook)
                 cell = next(it for it in cells if "image/png" in str(it.get("outputs")))
+                before, own = shown(cells, beside), Deck(cells, name, beside).written_at(cell)
                 cell.metadata.slideshow = {"slide_type": "skip"}
-                after = shown(cells)
+                after = shown(cells, beside)
                 self.assertEqual(after, [slide for slide in before if slide in after])
-                self.assertEqual(len(before) - len(after), len(cell.metadata.get("pillars", {}).get("slides", [1])))
+                self.assertEqual(len(before) - len(after), len(own) or 1)
+
+    def test_automatic_slides_have_titles_of_their_own_and_a_line_of_code_stays_with_its_figure(self):
+        chart = new_output("display_data", {"image/png": "", "text/plain": "Chart: Waits at 2*c. Across: load."})
+        cells = [new_markdown_cell("## The wait\n\n**Theorem.** It grows."), new_code_cell("draw()", outputs=[chart])]
+        expected = [("The wait: Theorem", ["**Theorem.** It grows."]), (r"Waits at 2\*c", ["draw()", [chart]])]
+        self.assertEqual(shown(cells)[1:], expected)
 
     def test_a_notebook_without_anything_to_show_has_its_title(self):
         for cells in ([], [new_markdown_cell("Secret", metadata={"slideshow": {"slide_type": "skip"}})]):

@@ -80,6 +80,8 @@ class Exporting(unittest.TestCase):
             raise unittest.SkipTest("no browser: install Chromium, or name one in PILLARS_BROWSER")
         cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         shutil.copytree(NOTEBOOKS.with_name("wheel"), cls.folder / "wheel")
+        for beside in ("slides", "broken"):
+            shutil.copytree(NOTEBOOKS / beside, cls.folder / "notebooks" / beside)
         lectures = cls.folder / "notebooks/lectures"
         shutil.copytree(NOTEBOOKS / "lectures", lectures, ignore=shutil.ignore_patterns("node_modules"))
         subprocess.run(["npm", "ci", "--no-audit", "--no-fund", "--prefix", lectures], check=True, capture_output=True)
@@ -188,6 +190,13 @@ class Lecture(Exporting):
         for key, positions in [("2", ["2", "3"]), ("Shift+Digit1", ["1", "3"]), ("2", ["1", "1"])]:
             page.keyboard.press(key)
             expect(slide.locator("label output")).to_have_text(positions)
+
+    def test_the_browser_shows_the_step_that_a_condition_has_chosen(self) -> None:
+        cell = next(it for it in nbformat.read(NOTEBOOKS / "01-queueing.ipynb", 4).cells if it.id == "watch-pooling")
+        cell.metadata.pillars = {"slides": [{"title": "A", "output": 1, "step": "last waiting = 9 and idle = 1"}]}
+        page = self.shown(self.exported(new_notebook(cells=[cell]), "step.slides.html", "--to=slides"))
+        page.keyboard.press("Space")
+        expect(page.get_by_text("9 waiting · 1 of 4 servers idle")).to_be_visible()
 
     def test_a_page_fits_a_phone_and_prints_a_still(self) -> None:
         page = self.browser.new_page(viewport={"width": 390, "height": 800})

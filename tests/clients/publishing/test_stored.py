@@ -18,7 +18,11 @@ from pillars_kernel.lectures.deck import Deck
 for file in sys.argv[1:]:
     deck = Deck(nbformat.read(file, 4).cells, "name")
     for slide in deck.slides:
-        print(deck.warnings, slide.title, [(it.source, len(it.get("outputs", []))) for it in slide.cells])
+        # The exporter's own slides have the same content under more telling titles.
+        if not deck.is_automatic:
+            print(deck.warnings, slide.title)
+        for it in slide.cells:
+            print(repr(it.source), len(it.get("outputs", [])))
 """
 
 

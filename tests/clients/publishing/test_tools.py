@@ -115,7 +115,7 @@ class Fetched(html.parser.HTMLParser):
             self.sources += re.findall(r"(?:url\(|@import )['\"]?([^)'\";]*)", data)
 
 
-ELECTIVES = [chapter for chapter in CHAPTERS if '"slides"' not in chapter.read_text()]
+ELECTIVES = [chapter for chapter in CHAPTERS if '"pillars_slides"' not in chapter.read_text()]
 
 
 def printable(chapter):

@@ -34,6 +34,12 @@ def filled(text: str, printed: Callable[[str | None], str]) -> str:
     return re.sub(r"(?<=\d) %", "\u00a0%", PLACEHOLDER.sub(number, text))
 
 
+def refuse_unfilled(text: str) -> None:
+    prose = re.sub(r"(?s)(`+|\$\$?).*?\1", "", PLACEHOLDER.sub("", text))
+    if unfilled := re.search(r"\{\{[^}\n]*\}*", prose):
+        raise Mistake(f"{unfilled[0]} needs one # between double braces; write it like {{{{mean wait: #}}}}")
+
+
 def converted(number: str, options: dict[str, str]) -> str:
     if not {"percent", "round"} & options.keys():
         return number

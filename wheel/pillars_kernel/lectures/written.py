@@ -13,7 +13,7 @@ from .cells import has_tag, paragraphs, plain, results, stated
 from .edits import record_of
 from .figures import film_in, page_at, text_of
 from .mistake import Mistake
-from .quantities import filled
+from .quantities import filled, refuse_unfilled
 from .steps import chosen
 
 # Each key, with an example that gives its type.
@@ -106,6 +106,8 @@ def written(entry: Any, carrier: Any, cells: list[Any], records: list[Any], is_i
         return "\n".join(map(plain, outputs_of(cell_named(name, cells, "in") if name else source)))
 
     content.title = filled(entry["title"], printed)
+    if is_in_file:
+        refuse_unfilled(f"{entry['title']}\n{entry.get('text', '')}")
     content.texts = [quoted(beginning, source) for beginning in entry.get("quote", [])]
     content.texts += [filled(entry["text"], printed)] if "text" in entry else []
     if entry.get("choices"):

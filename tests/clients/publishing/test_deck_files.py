@@ -1,0 +1,185 @@
+"""Decks in Markdown: what they show, and how `pillars check` finds that they have drifted."""
+
+import os
+import subprocess
+
+import nbformat
+import pytest
+from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_output
+from test_decks import ROOT, Beside, Deck, lecture, shown
+
+# isort: split
+from pillars_kernel.lectures.authoring import confirm, write_text
+from pillars_kernel.lectures.check import script_of
+from pillars_kernel.lectures.mistake import Mistake
+
+pytestmark = pytest.mark.run
+
+
+def slide(title, *settings, text=""):
+    return "\n".join([f"## {title}", "```slide", *settings, "```", text, ""])
+
+
+class Talk:
+    def __init__(self, folder):
+        self.file, self.text = folder / "talk 1.2.ipynb", folder / "slides/talk 1.2.md"
+        self.text.parent.mkdir()
+        outputs = [new_output("stream", text="share: 0.4125\n")]
+        prose = "## Rush\n\nA rush brings 50 % more. The usual load is 80 %, or 50 a second."
+        cells = [new_markdown_cell(prose, id="rush"), new_code_cell("run();", id="run", outputs=outputs)]
+        self.notebook = new_notebook(cells=cells)
+
+    def of_chapter(self, name):
+        self.notebook = nbformat.read(ROOT / f"notebooks/{name}.ipynb", 4)
+
+    def deck(self, text=None, **options):
+        if text is not None:
+            self.text.write_text(text)
+        return Deck(self.notebook.cells, "name", Beside.of(self.file, self.notebook), **options)
+
+    def titles(self, text=None):
+        return [it.title for it in self.deck(text).slides if it.line]
+
+    def failures(self):
+        nbformat.write(self.notebook, self.file)
+        script = script_of(self.file)
+        return "\n".join(script.mistakes + script.outdated)
+
+
+@pytest.fixture
+def talk(tmp_path):
+    return Talk(tmp_path)
+
+
+def test_slides_come_in_the_order_of_the_file(talk):
+    text = slide("B", "cell: run") + "## Pause\n```\n## Code\n```\n<!--\n## Gone\n-->\n" + slide("A", "cell: rush")
+    assert talk.titles(text) == ["B", "Pause", "A"]
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_file_from_windows_reads_like_any_other(talk, encoding):
+    talk.text.write_bytes(slide("Größe {{share: #}}", "Cell:run ").replace("\n", "\r\n").encode(encoding))
+    assert talk.titles() == ["Größe 0.4125"]
+
+
+def test_a_number_is_scaled_and_rounded(talk):
+    title = "{{share: #; in run; percent; round 1}}, {{share: # ; in run; round 2 }}"
+    assert talk.titles(slide(title, "cell: rush")) == ["41.3, 0.41"]
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        (slide("A", "cell: gone"), 'no cell has the id "gone"'),
+        (slide("A", "cel: run"), "`cel: run` is not a setting"),
+        (slide("A", "cell: run", "cell: rush"), "set twice"),
+        (slide("A", "cell: run", "output: first"), "wrong form"),
+        (slide("A", "cell: run", "to: run"), 'write "from" once'),
+        (slide("A", "cell: run", "output: 1", "step: end"), "not a moving picture"),
+        (slide("A", "cell: run", "output: 1", "set: load = 1"), "no position load = 1"),
+        (slide("A", "edit: rush"), "states no such edit"),
+        (slide("{{mean: #}}", "cell: run"), "fits 0 places"),
+        (slide("{{share:}}", "cell: run"), "needs one #"),
+        (slide("41 % wait", "cell: run"), "says 41"),
+        ("Words\n" + slide("A"), "line 1: this text is on no slide"),
+        ("## A\n```slide\n## B", "line 2: end this block"),
+    ],
+)
+def test_a_mistake_gets_one_sentence_with_its_line(talk, text, words):
+    talk.text.write_text(text)
+    [sentence] = talk.failures().splitlines()
+    assert words in sentence and "line" in sentence and str(talk.text) in sentence
+    with pytest.raises(Mistake):
+        confirm(talk.file, talk.notebook)
+
+
+@pytest.mark.parametrize("change", ["prose", "code", "output", "slide"])
+def test_a_change_after_the_confirmation_fails_until_the_next(talk, change):
+    talk.text.write_text(slide("50 % more doubles the wait in 2027", "cell: run", "output: 1", "given: 2027"))
+    confirm(talk.file, talk.notebook)
+    prose, code = talk.notebook.cells
+    prose.source += " A sentence that no slide is about."
+    assert talk.failures() == ""
+
+    if change == "prose":
+        prose.source = prose.source.replace("50 % more", "10 % more")
+    elif change == "code":
+        code.source = "run_longer();"
+    elif change == "output":
+        code.outputs[0].text = "share: 0.9"
+    else:
+        talk.text.write_text(talk.text.read_text().replace("50 %", "80 %"))
+    assert "may be outdated" in talk.failures()
+
+    confirm(talk.file, talk.notebook)
+    assert talk.failures() == ""
+
+
+def test_a_step_is_chosen_by_its_sentence_at_the_position_of_the_controls(talk):
+    talk.of_chapter("06-cap")
+    settings = ["cell: opening", "output: 1", 'step: first "node 2" and "answers refused"']
+    [found] = talk.deck(slide("A", *settings, "set: a node = waits for a majority")).script.slides
+    assert found.content.view["step"] == 8
+    assert "no step of this run fits" in talk.deck(slide("A", *settings)).warnings[0]
+
+
+@pytest.mark.parametrize("name", ["05-quorums", "05a-linearizability", "06-cap", "07-consensus", "07a-replicated-log"])
+def test_a_copy_of_a_central_chapter_shows_a_deleted_line_and_the_run_without_it(talk, name):
+    talk.of_chapter(name)
+    edited = [it.content for it in talk.deck().script.slides if "edit" in it.entry.keys]
+    assert any(it.view.get("deleted") for it in edited)
+    assert any(it.outputs and it.outputs[0] not in it.source.outputs for it in edited)
+
+    next(it for it in talk.notebook.cells if it.cell_type == "code").source += "changed();"
+    assert "run `pillars accept`" in talk.failures()
+
+
+def test_private_notes_are_only_in_the_private_deck(talk):
+    talk.notebook.cells += [
+        new(f"{new.__name__} exam", metadata={"tags": ["private"]}) for new in (new_markdown_cell, new_code_cell)
+    ]
+    talk.text.write_text(slide("A", "cell: run", text="### Notes\nOpen.\n## Private note:\nThe exam."))
+    public, private = (str(talk.deck(has_secrets=it).slides) for it in (False, True))
+    assert ("Open." in public, public.count("exam"), private.count("exam")) == (True, 0, 3)
+    assert "exam" not in str([it.cells for it in talk.deck(has_secrets=True).slides])
+
+
+def test_slides_move_from_the_metadata_into_a_file(talk):
+    entry = {"title": "{{0.5 #}}", "lines": ["fn vote", "    }"], "mark": ["sync"], "text": "```mermaid\na\n```"}
+    talk.notebook.cells = [*lecture(entry), new_markdown_cell("It joins the slide.")]
+    before = shown(talk.notebook.cells)
+    write_text(talk.file, talk.notebook)
+
+    moved = nbformat.read(talk.file, 4)
+    assert "pillars" not in moved.cells[1].metadata
+    assert shown(moved.cells, Beside.of(talk.file, moved)) == before
+    talk.text.unlink()
+    assert "is missing" in talk.failures()
+
+
+def test_a_notebook_without_slides_gets_a_draft(talk):
+    write_text(talk.file, talk.notebook)
+    assert (talk.titles(), talk.failures()) == (["Rush"], "")
+
+
+def test_the_slides_of_another_program_are_left_alone(talk):
+    assert talk.deck("---\nmarp: true\n---\n## 99 problems").is_automatic
+    assert talk.failures() == ""
+    with pytest.raises(Mistake, match="move it away"):
+        write_text(talk.file, talk.notebook)
+
+
+def test_the_check_fails_for_a_lost_slide(talk):
+    def pillars(*arguments):
+        command = [os.environ["PILLARS_PROGRAM"], *arguments, talk.file]
+        return subprocess.run(command, capture_output=True, text=True, check=False)
+
+    talk.text.write_text(slide("{{mean wait: #}}", "cell: run"))
+    report = talk.file.with_suffix(".xml")
+    for words, is_lost in [("mean wait", False), ("average wait", True)]:
+        talk.notebook.cells[1].source = f'println!("{words}: 3");'
+        nbformat.write(talk.notebook, talk.file)
+        accepted, checked = pillars("accept"), pillars("check", "--junit", report)
+        assert (accepted.returncode, checked.returncode) == (0, is_lost)
+        for text in (accepted.stdout + accepted.stderr, checked.stdout + checked.stderr, report.read_text()):
+            assert ("fits 0 places" in text) == is_lost
