@@ -33,7 +33,9 @@ class Handout(Exporting):
             code(
                 "plumbing();", "hide-input", stepper(), new_output("display_data", {"image/svg+xml": drawing("Drawn")})
             ),
-            code("lesson();", "algorithm"),
+            code("lesson();", "algorithm", new_output("display_data", {"text/plain": "(run this cell to play)"})),
+            new_markdown_cell('<span class="on-screen">Click.</span>'),
+            new_markdown_cell("Secret.", metadata={"tags": ["private"]}),
             new_markdown_cell(f"**P1. Waits.** Asked.\n{fold('Hint', 'Nudged.')}\n{fold('A solution', 'Solved.')}"),
             code("worked();", "solution"),
             new_markdown_cell(f"**P2. Loads.** Last. {fold('Hint', 'Pushed.')} {fold('Why?', 'Because.')}"),
@@ -46,7 +48,8 @@ class Handout(Exporting):
         *pages, last, _ = poppler("pdftotext", pdf, "-").split("\f")
         text = " ".join(pages)
         self.assertRegex(text, r"(?s)Linked.*Pasted.*Drawn.*lesson.*Asked.*Last. Why\?.*Hints\s+P1. Waits\s+Nudged")
-        self.assertNotRegex(text, "plumbing|Solved|worked|Because")
+        self.assertNotRegex(text, "plumbing|Solved|worked|Because|Click|Secret")
+        self.assertIn("try it in the notebook", text)
         self.assertRegex(last, r"(?s)\ASolutions\s+P1. Waits\s+Solved.*worked.*P2. Loads\s+Because")
         self.assertRegex(poppler("pdfinfo", pdf), r"(?s)Title: +A lecture\n.*Tagged: +yes")
         self.assertRegex(poppler("pdfinfo", "-struct", pdf), r"(?s)H1.*Figure")
@@ -57,7 +60,7 @@ class Handout(Exporting):
         article = self.exported(self.lecture(), "bare.tex", "--to=latex", option).read_text()
         for text in (printed, article.partition("\\begin{document}")[2]):
             self.assertRegex(text, "(?s)lesson.*Last.*Nudged.*Pushed")
-            self.assertNotRegex(text, r"plumbing|Solutions|Solved|worked|Because|\.svg")
+            self.assertNotRegex(text, r"plumbing|Solutions|Solved|worked|Because|Click|Secret|\.svg")
 
     def test_a_figure_is_on_the_page_of_its_text(self):
         cells = []

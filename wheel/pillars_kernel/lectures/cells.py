@@ -73,12 +73,17 @@ def plain(output: Any) -> str:
     return str(output.get("data", {}).get("text/plain", output.get("text", "")))
 
 
+def is_board(output: Any) -> bool:
+    """Whether this stands for a board or a live view."""
+    is_record = 'class="pillars-play-record"' in output.get("data", {}).get("text/html", "")
+    return is_record or plain(output).startswith("(run this cell to ")
+
+
 def results(cell: Any) -> list[Any]:
     """The outputs without claims that hold, which repeat the text, and without boards, which need a kernel."""
 
     def is_result(output: Any) -> bool:
-        is_left_out = re.search('class="pillars-(claim|play-record)"', output.get("data", {}).get("text/html", ""))
-        return not is_left_out and not plain(output).startswith("(run this cell to ")
+        return not is_board(output) and 'class="pillars-claim"' not in output.get("data", {}).get("text/html", "")
 
     return [output for output in cell.get("outputs", []) if is_result(output)]
 

@@ -12,6 +12,7 @@ from .cells import (
     folds_in,
     has_tag,
     headings,
+    is_board,
     is_folded,
     is_private,
     paragraphs,
@@ -23,6 +24,7 @@ from .slide import text_cell
 
 # The bold words with which a problem begins.
 LABEL = re.compile(r"\*\*(.+?)\*\*")
+ON_SCREEN = re.compile(r'<span class="on-screen">.*?</span>', re.DOTALL)
 
 
 class Handout(Preprocessor):
@@ -46,15 +48,21 @@ def for_paper(cells: list[Any]) -> list[Any]:
     for cell in cells:
         if is_private(cell):
             continue
+        needs_screen = any(map(is_board, cell.get("outputs", []))) and not has_tag(cell, "exercise")
         if cell.cell_type == "markdown":
+            cell.source = ON_SCREEN.sub("", cell.source)
             # The code below a heading that is only for the notebook, such as an answer sheet, goes with it.
             is_for_notebook = has_tag(cell, "notebook-only") and bool(headings(cell))
         elif cell.cell_type == "code":
             cell.outputs = [] if has_tag(cell, "exercise") else results(cell)
             if (is_folded(cell) or has_tag(cell, "claims")) and not has_tag(cell, "solution"):
                 cell.source, cell.metadata["transient"] = "", {"remove_source": True}
-        if (cell.source or cell.get("outputs")) and not is_for_notebook and not has_tag(cell, "notebook-only"):
+        if is_for_notebook or has_tag(cell, "notebook-only"):
+            continue
+        if cell.source or cell.get("outputs"):
             kept.append(cell)
+        if needs_screen:
+            kept.append(text_cell("*This experiment is interactive: try it in the notebook.*"))
     return kept
 
 
