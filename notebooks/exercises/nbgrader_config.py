@@ -24,7 +24,7 @@ c.CourseDirectory.course_id = "pillars"
 c.CourseDirectory.ignore.append("target")
 # What stands in the students' version where a solution was. `todo!()` fits any return type, and fails the test that calls it.
 c.ClearSolutions.code_stub = {"rust": '// YOUR ANSWER HERE\ntodo!("your answer")'}
-# Seconds for a cell. An endless loop is then interrupted, and the cells after it still run.
+# Seconds of processor time for a cell; by the clock it may take ten times as long. An endless loop is then interrupted, and the cells after it still run.
 c.Execute.timeout = 30
 # A read-only cell or a test that needs longer says so in a comment.
 LONGER = re.compile(r"^// This cell may take (\d+) seconds\.$", re.MULTILINE)
@@ -140,7 +140,7 @@ def lend_notebooks(names, folder):
 # writes elsewhere than in its own folder is gone when it ends. No program outside hears it: systemd, Docker and tmux run what they are told. It has no
 # right to take the walls down, and what it starts ends with it.
 WALLS = """
-python=$1; course=$2; checkout=$3; jupyter=$4; here=$PWD; shift 4
+python=$1; course=$2; checkout=$3; jupyter=$4; hidden=$5; here=$PWD; shift 5
 hide() {
     if [ -d "$1" ]; then mount -t tmpfs none "$1" || exit 1
     elif [ -e "$1" ]; then mount --bind /dev/null "$1" || [ ! -e "$1" ] || exit 1; fi
@@ -176,6 +176,8 @@ unset TMPDIR
 # For `:dep`, which does without where a file system does not allow it.
 forget "$kept"; forget "$crates"
 if [ -e "$checkout/notebooks/store/solved" ]; then for part in notebooks/exercises notebooks/store/solved tests .git; do hide "$checkout/$part"; done; fi
+# Solvers elsewhere on this machine, one path on each line.
+printf '%s\\n' "$hidden" | while IFS= read -r path; do hide "$path"; done || exit 1
 mount -t tmpfs none "$course" && mkdir -p "$here" && mount --no-canonicalize --bind . "$here" && mount -o remount,bind,rw "$here" && cd "$here" || exit 1
 # Every test has a `grade_id`. A notebook without one is the student's own, which the graded one may load.
 for notebook in ./*.ipynb; do grep -q '"grade_id"' "$notebook"; [ $? = 1 ] || hide "$notebook"; done
@@ -194,14 +196,14 @@ apart="unshare --pid --fork --kill-child --mount-proc"
 $apart true 2> /dev/null || apart=
 exec setpriv --pdeathsig KILL $apart setpriv --no-new-privs --bounding-set=-all --inh-caps=-all "$@"
 """
-# The folders of the checkout and of Jupyter follow, and the command.
+# The folders of the checkout and of Jupyter follow, the other paths to hide, and the command.
 WALLED = ["unshare", "--map-root-user", "--mount", "sh", "-c", WALLS, "walls", sys.executable, str(COURSE)]
 NO_WALLS = os.environ.get("PILLARS_NO_WALLS") == "1"
 
 
 def before_grading(assignment, student, notebooks):
     # Linux lets every user build walls, but for some containers and distributions; macOS does not know them.
-    tried = None if NO_WALLS else subprocess.run(["env", *WALLED, "", "", "true"], capture_output=True, text=True)
+    tried = None if NO_WALLS else subprocess.run(["env", *WALLED, "", "", "", "true"], capture_output=True, text=True)
     if tried and tried.returncode != 0:
         sys.exit(f"""{tried.stderr}
 Nothing is graded: this machine forbids the walls around students' code. On Ubuntu this allows them until the next start:
@@ -214,20 +216,47 @@ With PILLARS_NO_WALLS=1 in its environment nbgrader grades without them. The cod
 c.Autograde.pre_convert_hook = before_grading
 
 
+def hidden_paths(program):
+    """The solvers that are installed beside the kernel, and the paths that `pillars homework` or the lecturer has listed."""
+    listed = COURSE / "hidden.txt"
+    lines = os.fsdecode(listed.read_bytes()).splitlines() if listed.exists() else []
+    paths = [COURSE / os.path.expanduser(line.strip()) for line in lines if line.strip()]
+    return [program.parent.parent / "share/pillars/homework", *paths]
+
+
 class WalledKernel(AsyncKernelManager):
     def format_kernel_cmd(self, *given, **options):
         command = super().format_kernel_cmd(*given, **options)
         if NO_WALLS:
             return command
         # From target/release/pillars; there is none where pip has installed it.
-        checkout = pathlib.Path(command[0]).resolve().parent / "../.."
-        return [*WALLED, str(checkout), jupyter_runtime_dir(), *command]
+        program = pathlib.Path(command[0]).resolve()
+        hidden = "\n".join(map(str, hidden_paths(program)))
+        return [*WALLED, str(program.parent / "../.."), jupyter_runtime_dir(), hidden, *command]
 
 
 # Tables without scripts, and figures as pictures: the Formgrader shows outputs with the lecturer's rights.
 HARMLESS = SanitizeHTML(
-    tags=["b", "br", "caption", "code", "div", "figcaption", "p", "pre", "span", "table", "tbody", "td", "th", "thead", "tr"],
+    strip=True,
+    tags=["b", "br", "caption", "code", "details", "div", "figcaption", "p", "pre", "span", "summary", "table", "tbody", "td", "tfoot", "th", "thead", "tr"],
     attributes={"*": ["scope", "style"]}, styles=["border-bottom", "border-collapse", "font-variant-numeric", "margin", "padding", "text-align"], safe_output_keys={"text/plain", "image/png"}, sanitized_output_types={"text/html"})
+
+
+def without_code(html):
+    """Of a forbidden element, nbconvert keeps the content as text. That of these is not meant to be read."""
+    from bs4 import BeautifulSoup, ParserRejectedMarkup
+
+    try:
+        page = BeautifulSoup(html, "html.parser")
+    except ParserRejectedMarkup:
+        return html
+    for element in page(["script", "style", "svg", "template"]):
+        element.extract()
+    return str(page)
+
+
+# nbconvert's cleaning comes last, so that nothing can undo it.
+HARMLESS.sanitize_html_tags = lambda html: SanitizeHTML.sanitize_html_tags(HARMLESS, without_code(html))
 
 
 class ExecuteWalled(Execute):
@@ -271,6 +300,15 @@ class ExecuteWalled(Execute):
         return cell, resources
 
 
+sys.path.append(str(COURSE))
+# A course whose folder `homework` is from an earlier version counts by the clock until it is upgraded.
+if (COURSE / "homework/limits.py").is_file():
+    from homework.limits import ProcessorLimit
+
+    class ExecuteWalled(ProcessorLimit, ExecuteWalled):
+        pass
+
+
 def replaced(steps, by):
     return [by.get(step, step) for step in steps.default()]
 
@@ -281,7 +319,6 @@ c.Autograde.autograde_preprocessors = replaced(Autograde.autograde_preprocessors
 
 # Homework of one's own for each student, and names that stay text in the table of grades: docs/homework.md.
 if (COURSE / "homework/grading.py").is_file():
-    sys.path.append(str(COURSE))
     from homework.export import ExportAsText
     from homework.grading import MarkAnswers, RestoreInstance
 

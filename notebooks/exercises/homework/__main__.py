@@ -8,7 +8,7 @@ import os
 import sys
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, NoReturn
 
 COMMANDS = {
     "new": "make a course with a private seed from a class list, or add the list's new students to a course",
@@ -16,6 +16,8 @@ COMMANDS = {
     "grade": "grade downloaded archives and COURSE/submitted; write the feedback, grades.csv and upload.csv",
     "solve": "write the notebooks with right answers to COURSE/solutions, for you alone",
     "upgrade": "show which grades this version's markers would change; then back the course up, and use them",
+    "formgrader": "open nbgrader's Formgrader in the browser, to read and mark written answers",
+    "nbgrader": "run a command of nbgrader in the course, for the assignments that are the same for all students",
 }
 
 
@@ -31,6 +33,11 @@ def arguments() -> argparse.Namespace:
             add("--encoding", help="that of the list, such as cp1250 (default: Unicode, or else cp1252)")
             add("--same", metavar="KEY=FOLDER", help="this is a returning student; `all` for all asked about", **many)
             add("--different", metavar="KEY", help="this is a new student", **many)
+        elif name == "formgrader":
+            add("--no-browser", action="store_true", help="print the address instead of opening a browser")
+            add("--port", metavar="N", type=int, help="the port to listen on")
+        elif name == "nbgrader":
+            add("words", metavar="ARGUMENT", nargs=argparse.REMAINDER, help="such as `autograde queues`")
         elif name == "upgrade":
             add("--yes", action="store_true", help="do not ask after the preview")
         elif name == "grade":
@@ -78,6 +85,21 @@ def grade(folder: Path, asked: argparse.Namespace) -> None:
         commands.grade(folder, names)
 
 
+def start_nbgrader(folder: Path, asked: argparse.Namespace) -> NoReturn:
+    """Replaces this process. That ends its lock, so `grade` can run while the Formgrader is open."""
+    if asked.command == "nbgrader":
+        words = ["nbgrader", *asked.words]
+    else:
+        words = ["jupyterlab", f"--ServerApp.root_dir={folder}", "--LabApp.default_url=/formgrader/gradebook"]
+        words += ["--no-browser"] if asked.no_browser else []
+        words += [f"--port={asked.port}"] if asked.port is not None else []
+        # As in `pillars lab`, for containers and for a browser on Windows.
+        words += ["--allow-root"] if os.geteuid() == 0 else []
+        words += ["--ServerApp.use_redirect_file=False"] if os.environ.get("WSL_DISTRO_NAME") else []
+    os.chdir(folder)
+    os.execv(sys.executable, [sys.executable, "-P", "-m", *words])
+
+
 def main() -> None:
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="backslashreplace")  # for names that the terminal cannot show
@@ -87,20 +109,31 @@ def main() -> None:
         sys.exit(f"pillars: homework needs Python 3.11 or newer, and {sys.executable} is older: activate another")
     if not importlib.util.find_spec("nbgrader"):
         sys.exit(f"pillars: {sys.executable} has no nbgrader: activate its environment, or pip install nbgrader==0.9.6")
-    if asked.command != "new" and not all((folder / it).exists() for it in ("homework/commands.py", "students.json")):
+    is_nbgrader = asked.command in ("formgrader", "nbgrader")
+    needed = ["nbgrader_config.py"] if is_nbgrader else ["homework/commands.py", "students.json"]
+    if asked.command != "new" and not all((folder / it).exists() for it in needed):
         sys.exit(f"pillars: {folder} is not a course with students: run `pillars homework new COURSE LIST` first")
     lock(folder)
 
+    originals = importlib.import_module("originals")  # from beside this file
     # A course uses its own copy of this package, so that an update changes no task in the middle of a term.
     sys.path[0] = str(Path(__file__).resolve().parents[1] if asked.command in ("new", "upgrade") else folder)
     # nbgrader calls alembic by its name.
     os.environ["PATH"] = os.pathsep.join([str(Path(sys.executable).parent), *os.get_exec_path()])
+    if asked.command != "new":
+        originals.record(folder)
+    if asked.command not in ("new", "assign", "solve"):
+        originals.check_hidden(folder)
+    if is_nbgrader:
+        start_nbgrader(folder, asked)
+
     from homework import Refusal, commands
 
     try:
         if asked.command == "new":
             same = {key or name: name for key, _, name in (it.rpartition("=") for it in asked.same)}
             commands.new(folder, asked.list, asked.encoding, same | dict.fromkeys(asked.different, ""))
+            originals.record(folder)
         elif asked.command == "upgrade":
             from homework.upgrade import upgrade
 
@@ -109,11 +142,14 @@ def main() -> None:
             grade(folder, asked)
         else:
             getattr(commands, asked.command)(folder, asked.sets)
-    except (Refusal, OSError) as error:
+    except Refusal as error:
         sys.exit(f"pillars: {error}")
     except KeyboardInterrupt:
         sys.exit("pillars: interrupted; repeat the command to continue")
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    except OSError as error:
+        sys.exit(f"pillars: {error}")

@@ -16,7 +16,8 @@ from nbgrader.preprocessors import NbGraderPreprocessor
 from traitlets import Type, Unicode
 
 from .course import Course
-from .execution import TIMEOUT, FairExecution, errors_of, output_of
+from .execution import FairExecution, output_of
+from .limits import TIMEOUT, errors_of
 from .notebook import defined_in, known, name_of, notebook_of, render, variables_of
 from .task import Answers, Mark, Output, Task
 
@@ -103,7 +104,7 @@ def tidy_up(task: Task, notebook: NotebookNode) -> None:
         if name_of(cell) in folded:
             cell.source = "// The handout has this collapsed cell in full."
         for data in (it.data for it in cell.get("outputs", []) if "text/html" in it.get("data", {})):
-            # The executor has turned the tags that it forbids into text.
+            # The executor has turned the tags that it forbids into text; in an earlier course, also style sheets.
             data["text/html"] = STYLE_SHEET.sub(r"\1", data["text/html"])
             if re.search(r"&lt;/\w+&gt;", data["text/html"]):
                 del data["text/html"]
