@@ -34,9 +34,8 @@ def build(asked: argparse.Namespace) -> None:
     output.check(asked.output)
     if book.has_api:
         tools.check_api(asked.api)
-    if not IS_CHECKOUT:
-        tools.check_installed()
-    elif Path(sys.prefix).resolve() != tools.ENVIRONMENT.resolve():
+    has_tools = "PILLARS_NODE_MODULES" in os.environ  # `pillars book` has prepared them
+    if IS_CHECKOUT and not has_tools and Path(sys.prefix).resolve() != tools.ENVIRONMENT.resolve():
         python = str(tools.install())
         os.execv(python, [python, __file__, *sys.argv[1:]])
 

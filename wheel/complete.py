@@ -13,6 +13,7 @@ import sys
 import glibc
 import licences
 import parts
+import solvers
 import toolchain
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
@@ -32,7 +33,7 @@ def main() -> None:
     rust = toolchain.Toolchain.of(ROOT)
     run(sys.executable, "-m", "venv", TOOLS)
     run(TOOLS / "bin/pip", "install", "--quiet", "--requirement", ROOT / "wheel/requirements.txt")
-    for folder in (HOME, WHEELS):
+    for folder in (HOME, WHEELS, solvers.FOLDER):
         shutil.rmtree(folder, ignore_errors=True)
     os.environ.update(glibc.environment(ROOT / f"target/glibc-{glibc.VERSION}"))
     compile_libraries_and_chapters()
@@ -41,6 +42,7 @@ def main() -> None:
     run(TOOLS / "bin/python", "-m", "build", "--sdist", "--outdir", WHEELS)
     run(TOOLS / "bin/python", "-m", "build", "--wheel", "--outdir", HOME / "small")
     pack(next((HOME / "small").glob("*.whl")), rust)
+    solvers.pack(TOOLS / "bin/python", solvers.FOLDER)
     for file in sorted(WHEELS.iterdir()):
         print(f"{file.stat().st_size / 1e6:5.1f} MB  {file}")
     parts.check_sizes(WHEELS)

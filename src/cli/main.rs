@@ -20,7 +20,7 @@ use clap::{Parser, Subcommand};
 
 use commands::{
     accept, background, book, chapters, check, course, doctor, export, format, homework, install,
-    judge, kernel, lab, lint, run, text, uninstall,
+    judge, kernel, lab, lectures, lint, run, text, uninstall,
 };
 
 /// Learn distributed systems by running them: a Rust kernel for Jupyter and its chapters.
@@ -44,6 +44,10 @@ enum Command {
     Lint(lint::Lint),
     Fmt(format::Format),
     Export(export::Export),
+    /// Make a deck of slides from each notebook
+    Slides(lectures::Lectures),
+    /// Print each notebook as a PDF file, with Chromium or Chrome
+    Handout(lectures::Lectures),
     Book(book::Book),
     Homework(homework::Homework),
     Judge(judge::Judge),
@@ -54,6 +58,8 @@ enum Command {
     Kernel(kernel::Kernel),
     #[command(hide = true)]
     Background(background::Background),
+    #[command(hide = true)]
+    Pinned(course::Pinned),
 }
 
 fn main() -> ExitCode {
@@ -70,6 +76,8 @@ fn main() -> ExitCode {
         Command::Lint(lint) => lint.run(),
         Command::Fmt(format) => format.run(),
         Command::Export(export) => export.run(),
+        Command::Slides(slides) => slides.run("slides"),
+        Command::Handout(handout) => handout.run("handout"),
         Command::Book(book) => book.run(),
         Command::Homework(homework) => homework.run(),
         Command::Judge(judge) => judge.run(),
@@ -79,6 +87,7 @@ fn main() -> ExitCode {
         Command::Doctor(doctor) => doctor.run(),
         Command::Kernel(kernel) => kernel.run(),
         Command::Background(parts) => parts.run(),
+        Command::Pinned(pinned) => pinned.run(),
     };
     result.unwrap_or_else(|error| {
         eprintln!("pillars: {}", sentence(&error));

@@ -53,6 +53,7 @@ fn a_new_course_has_its_chapters_with_their_data_and_pins_its_wheels() {
     for file in ["publish.yml", "00-first.ipynb", "05-quorums.ipynb", "data/haproxy/LICENSE.txt"] {
         assert!(files.contains(file), "{file} is not among {files}");
     }
+    assert!(files.contains("slides/05-quorums.md") && !files.contains(".pillars"), "{files}");
     assert!(!files.contains("etcd") && !files.contains("wheels"), "{files}");
     assert!(git(&course, "diff --cached notebooks/00-first.ipynb").contains("+> Chart: The wait"));
 
@@ -110,7 +111,6 @@ fn a_course_from_git_pins_the_commit_of_a_tag_or_of_the_default_branch() {
 #[test]
 fn bad_input_gets_one_sentence_and_starts_no_course() {
     let folder = place("course-refused");
-    fails(&folder, "new course", "add --wheels DIR or --git URL");
     fails(&folder, "new course 99 --wheels wheels", "there is no chapter \"99\"");
     fails(&folder, "new course --wheels .", "has no wheel of pillars-kernel");
     fails(&folder, "new course --git absent", "cannot read the repository");
@@ -118,6 +118,8 @@ fn bad_input_gets_one_sentence_and_starts_no_course() {
     fails(&folder, &format!("new wheels/{KERNEL} --wheels wheels"), "is a file");
     fs::write(folder.join("wheels/pillars_std-0.9-py3-none-any.whl"), "").unwrap();
     fails(&folder, "new course --wheels wheels", "has both pillars_std-0.9");
+    fs::write(folder.join("wheels/pillars_homework-1.0-py3-none-any.whl"), "").unwrap();
+    fails(&folder, "new course --wheels wheels", "whose solvers the course would publish");
     assert!(!folder.join("course").exists());
 }
 

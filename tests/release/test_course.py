@@ -12,6 +12,8 @@ class Lecturer(User):
     def start(cls, *options):
         cls.course = cls.home / "my course"
         cls.runs(cls.pillars, "new", cls.course, "1", "--title", "Systems 101", *options)
+        # As in another clone of the course, where the script installs Pillars.
+        shutil.rmtree(cls.course / ".pillars")
 
     def publish(self, *options):
         return self.runs("./publish.py", *options, cwd=self.course)
@@ -80,6 +82,11 @@ class FromWheels(Lecturer):
         diff = self.runs("git", "diff", cwd=self.course)
         self.assertIn("+> Chart: The wait soars", diff)
         self.assertLess(len(diff), 3000)
+
+    def test_the_script_installs_nothing_beside_the_pinned_version(self):
+        self.runs(self.pillars, "new", "second")
+        self.assertNotIn("Installing", self.runs("./publish.py", cwd=self.home / "second"))
+        self.assertTrue((self.home / "second/site/index.html").is_file())
 
     def test_the_installation_makes_the_whole_book_with_its_guides(self):
         self.runs(self.pillars, "book")

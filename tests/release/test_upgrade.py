@@ -133,7 +133,7 @@ class FromTheFourthVersion(FromTheFirstVersion):
         shutil.unpack_archive(STORED / "homework.tar.xz", homework)
         shutil.copytree(homework / "solutions/ada", homework / "submitted/ada")
         shutil.copytree(homework / "handouts/bob", homework / "submitted/bob")
-        # Only a checkout has the solvers. They grade with the installed kernel.
+        # The solvers of a checkout grade with the installed kernel.
         self.runs(*activated, "python", ROOT / "notebooks/exercises/homework/__main__.py", "grade", homework)
         with (homework / "grades.csv").open(encoding="utf-8-sig") as grades:
             scores = {row["student_id"]: float(row["score"]) for row in csv.DictReader(grades)}

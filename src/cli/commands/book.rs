@@ -3,11 +3,11 @@
 use std::ffi::OsString;
 use std::process::{Command, ExitCode};
 
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 use clap::Args;
 use pillars_prebuild::source_root;
 
-use crate::setup::python;
+use crate::setup::{python, tools};
 
 /// Make a web site from the chapters, or from notebooks of your own
 #[derive(Args)]
@@ -20,12 +20,11 @@ pub struct Book {
 
 impl Book {
     pub fn run(self) -> Result<ExitCode> {
-        let program = python::find()?.program;
-        let mut build = Command::new(&program);
-        build.arg(source_root()?.join("book/build.py")).args(self.arguments);
-        build.env("PILLARS_PROGRAM", std::env::current_exe()?);
-        // Python replaces this process, so that it gets the signals and sets the exit status.
-        Err(pillars_unix::replace(&mut build))
-            .with_context(|| format!("cannot start {}", program.display()))
+        let mut python = if tools::asks_for_help(&self.arguments) {
+            Command::new(python::find()?.program)
+        } else {
+            tools::for_publishing(tools::BOOK)?
+        };
+        tools::hand_over(python.arg(source_root()?.join("book/build.py")).args(self.arguments))
     }
 }

@@ -65,10 +65,10 @@ pub struct Count {
     kept: usize,
 }
 
-/// The assignments contain their solutions, so lecturers copy them themselves. The picture and `broken` show results. The
-/// configuration for lectures works only in its place.
-const LEFT_OUT: [&str; 5] =
-    ["exercises", "01-queueing.png", "broken", "lectures", ".ipynb_checkpoints"];
+/// The assignments contain their solutions, so lecturers copy them themselves. The picture shows results. The configuration
+/// for lectures works only in its place. A notebook brings its own files from `slides` and `broken`.
+const LEFT_OUT: [&str; 6] =
+    ["exercises", "01-queueing.png", "slides", "broken", "lectures", ".ipynb_checkpoints"];
 
 impl Chapters {
     pub fn run(self) -> Result<ExitCode> {
@@ -160,6 +160,9 @@ fn copy_missing(
         } else if is_taken(&target) {
             count.kept += usize::from(is_notebook);
         } else if is_notebook {
+            if edition == Edition::WithResults {
+                copy_deck(&entry, to)?;
+            }
             copy_notebook(&entry, &target, edition)?;
             count.copied += 1;
         } else {
@@ -172,6 +175,25 @@ fn copy_missing(
 /// Unlike `Path::exists`, this counts a symbolic link whose target is missing.
 fn is_taken(path: &Path) -> bool {
     path.symlink_metadata().is_ok()
+}
+
+/// If a notebook has slides: their text, and the runs with a deleted line that they may show. The paths are relative to
+/// the notebook's folder.
+pub fn deck_of(notebook: &Path) -> Vec<String> {
+    let name = notebook.file_stem().unwrap_or_default().display();
+    let files = [format!("slides/{name}.md"), format!("broken/{name}.json")];
+    files.into_iter().take_while(|file| notebook.with_file_name(file).is_file()).collect()
+}
+
+fn copy_deck(notebook: &Path, folder: &Path) -> Result<()> {
+    for name in deck_of(notebook) {
+        let copy = folder.join(&name);
+        if !is_taken(&copy) {
+            fs::create_dir_all(copy.with_file_name(""))?;
+            write_whole(&copy, &fs::read(notebook.with_file_name(name))?)?;
+        }
+    }
+    Ok(())
 }
 
 fn copy_notebook(from: &Path, to: &Path, edition: Edition) -> Result<()> {
@@ -234,15 +256,23 @@ mod tests {
         ] {
             assert_eq!(is_below(&root.join(folder), &own), expected, "{folder}");
         }
+        let decks = ["slides/01.md", "slides/02.md", "broken/02.json"];
+        for file in decks.map(|file| own.join(file)) {
+            fs::create_dir_all(file.with_file_name("")).unwrap();
+            fs::write(file, "new").unwrap();
+        }
         let mine = root.join("mine");
         fs::create_dir(&mine).unwrap();
         fs::write(mine.join("01.ipynb"), "changed").unwrap();
         // Results cannot be taken out of a notebook that cannot be read.
         assert!(copy(&own, &mine, Edition::WithoutResults).is_err());
+        assert!(!mine.join("slides").exists());
         copy(&own, &mine, Edition::WithResults).unwrap();
         let read = |file: &str| fs::read_to_string(mine.join(file)).ok();
         let there = ["01.ipynb", "02.ipynb", "data/one.json", "exercises"].map(read);
         assert_eq!(there, [Some("changed".into()), Some("new".into()), Some("new".into()), None]);
+        // The slides would not fit a chapter that is kept.
+        assert_eq!(decks.map(|file| mine.join(file).exists()), [false, true, true]);
         fs::remove_dir_all(root).unwrap();
     }
 }

@@ -1,8 +1,10 @@
 //! `pillars new`: starts a lecturer's own repository. The folder `course` also has the files that it writes.
 
 mod chosen;
+mod clone;
 mod git;
 mod pin;
+mod pinned;
 
 use std::fs;
 use std::io::{self, Write as _};
@@ -14,6 +16,7 @@ use clap::Args;
 
 use crate::files::hint;
 use pin::{Origin, Pin};
+pub use pinned::Pinned;
 
 /// Start a repository for a course of your own
 ///
@@ -93,6 +96,7 @@ impl New {
             ),
             _ => {}
         }
+        pinned::offer(&folder)?;
         git::prepare(&folder);
         told!("the course is in {}: run ./{SCRIPT} there, and read README.md", folder.display());
         Ok(ExitCode::SUCCESS)
@@ -115,7 +119,7 @@ impl New {
         if !folder.join(SCRIPT).exists() {
             files.push(File::new("notebooks/00-first.ipynb", include_str!("course/first.ipynb")));
         }
-        files.extend(chosen::files(&self.chapters)?);
+        files.extend(chosen::files(&self.chapters, folder)?);
         Ok(files)
     }
 }

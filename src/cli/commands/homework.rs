@@ -1,13 +1,16 @@
-//! `pillars homework`: starts notebooks/exercises/homework, which only a checkout has.
+//! `pillars homework`: starts notebooks/exercises/homework, from a checkout or from the wheel for lecturers.
 
 use std::ffi::OsString;
+use std::path::PathBuf;
 use std::process::{Command, ExitCode};
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result};
 use clap::Args;
 use pillars_prebuild::source_root;
 
-use crate::setup::python;
+use crate::setup::{python, tools};
+
+const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// Give each student homework of their own, and grade it with nbgrader
 #[derive(Args)]
@@ -20,14 +23,23 @@ pub struct Homework {
 
 impl Homework {
     pub fn run(self) -> Result<ExitCode> {
-        let script = source_root()?.join("notebooks/exercises/homework/__main__.py");
-        ensure!(
-            script.is_file(),
-            "this installation has no homework, because students would get its solver too: run the command in a checkout of the repository, as docs/homework.md shows"
-        );
-        let program = python::find()?.program;
-        // Python replaces this process, so that it gets the signals and sets the exit status.
-        Err(pillars_unix::replace(Command::new(&program).arg(script).args(self.arguments)))
-            .with_context(|| format!("cannot start {}", program.display()))
+        let script = script()?;
+        let mut python = match self.arguments.first() {
+            Some(command) if !tools::asks_for_help(&self.arguments) => {
+                tools::for_grading(!matches!(command.to_str(), Some("new" | "assign" | "solve")))?
+            }
+            _ => Command::new(python::find()?.program),
+        };
+        tools::hand_over(python.arg(script).args(self.arguments))
     }
+}
+
+fn script() -> Result<PathBuf> {
+    let root = source_root()?;
+    // wheel/solvers.py installs the second folder.
+    let folders = [root.join("notebooks/exercises"), root.with_file_name("homework").join(VERSION)];
+    let mut scripts = folders.iter().map(|folder| folder.join("homework/__main__.py"));
+    scripts.find(|script| script.is_file()).with_context(|| {
+        format!("this installation has no homework, because students would get its solvers too: install the file pillars_homework-{VERSION}-py3-none-any.whl as docs/homework.md shows, or run the command in a checkout")
+    })
 }

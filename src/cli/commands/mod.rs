@@ -1,4 +1,5 @@
-//! The subcommands, each in a file of its name. `editor` and `run_files` serve the judge.
+//! The subcommands, each in a file of its name. `editor` and `run_files` serve the judge, and `lectures` has
+//! `slides` and `handout`.
 
 pub mod accept;
 pub mod background;
@@ -15,6 +16,7 @@ pub mod install;
 pub mod judge;
 pub mod kernel;
 pub mod lab;
+pub mod lectures;
 pub mod lint;
 pub mod run;
 pub mod run_files;

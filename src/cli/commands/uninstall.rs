@@ -16,7 +16,7 @@ use crate::setup::kernel_spec::{self, Owner, Selection};
 pub struct Uninstall {
     #[command(flatten)]
     selection: Selection,
-    /// Also remove the kernel that `pillars lab` has registered, the library for cells, JupyterLab's environment and the caches; the history is kept
+    /// Also remove the kernel that `pillars lab` has registered, the library for cells, the Python environments and the caches; the history is kept
     #[arg(long)]
     all: bool,
 }

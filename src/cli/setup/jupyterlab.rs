@@ -55,7 +55,7 @@ fn of_the_user(lab: Command, jupyter: impl Fn() -> Command) -> Result<(Command, 
 }
 
 /// Writes the kernelspec below `prefix`, and lets JupyterLab prefer it to that of any other installation.
-fn with_kernel(mut lab: Command, prefix: &Path) -> Result<Command> {
+pub fn with_kernel(mut lab: Command, prefix: &Path) -> Result<Command> {
     let selection = Selection::prefix(prefix);
     if !kernel_spec::is_current(&selection) {
         kernel_spec::install(&selection, Engine::Fast)?;
@@ -97,15 +97,16 @@ fn lacks_widgets(mut jupyter: Command) -> bool {
 }
 
 /// The folders in an environment variable such as PATH.
-fn folders(variable: &str) -> impl Iterator<Item = PathBuf> {
+pub fn folders(variable: &str) -> impl Iterator<Item = PathBuf> {
     let list = env::var_os(variable).filter(|list| !list.is_empty());
     list.map_or(vec![], |list| env::split_paths(&list).collect()).into_iter()
 }
 
-fn joined(folders: impl Iterator<Item = PathBuf>) -> Result<OsString> {
+/// The value of such a variable.
+pub fn joined(folders: impl Iterator<Item = PathBuf>) -> Result<OsString> {
     env::join_paths(folders).map_err(|_| {
         anyhow::anyhow!(
-            "JupyterLab cannot be started from a folder with `:` in its path: install Pillars elsewhere, or set PILLARS_HOME to another folder"
+            "Jupyter cannot be started from a folder with `:` in its path: install Pillars elsewhere, or set PILLARS_HOME to another folder"
         )
     })
 }

@@ -1,4 +1,4 @@
-//! Finds a Python, and makes the Python environment in which `pillars lab` installs JupyterLab.
+//! Finds a Python, and makes Python environments: one for `pillars lab`, and one for the tools of lecturers.
 
 use std::env;
 use std::fs;
@@ -8,13 +8,13 @@ use std::process::{Command, Stdio};
 use std::sync::mpsc;
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, anyhow, bail};
 use pillars_prebuild::data_dir;
 
 use crate::files::{hash, hint, write_whole};
 use crate::setup::progress::{Task, say};
 
-/// The pinned packages of that environment.
+/// The pinned packages of `pillars lab`.
 pub const REQUIREMENTS: &str = include_str!("lab-requirements.txt");
 
 /// JupyterLab's settings in our own environment: JupyterLab then neither asks about news nor downloads it.
@@ -23,20 +23,37 @@ const SETTINGS: &str = r#"{
 }
 "#;
 
-/// The oldest Python that JupyterLab runs on.
-const OLDEST: (u32, u32) = (3, 10);
+/// A Python environment that Pillars makes. Each has JupyterLab.
+pub struct Environment {
+    /// Its name beside the progress bar.
+    pub title: &'static str,
+    /// All its packages, with their versions.
+    pub requirements: &'static str,
+    /// The oldest Python that they run on.
+    pub oldest: (u32, u32),
+    /// What the user is told if they cannot be installed.
+    pub failure: &'static str,
+}
 
-/// Roughly how many packages pip installs for [`REQUIREMENTS`], for the progress bar.
-const PACKAGES: f64 = 90.0;
+const LAB: Environment = Environment {
+    title: "Python environment with JupyterLab",
+    requirements: REQUIREMENTS,
+    oldest: (3, 10),
+    failure: "cannot install JupyterLab: check the network connection and run `pillars lab` again",
+};
+
+pub const TEACHING: Environment = Environment {
+    title: "Python environment with nbconvert, nbgrader and Sphinx",
+    requirements: include_str!("teaching-requirements.txt"),
+    oldest: (3, 11),
+    failure: "cannot install nbconvert, nbgrader and Sphinx: check the network connection and repeat the command",
+};
 
 /// The file that marks a complete environment: the list of its packages.
 const FINISHED: &str = "requirements.txt";
 
 /// The name of that list while its packages are being installed.
 const UNFINISHED: &str = "requirements.new";
-
-const NOT_INSTALLED: &str =
-    "cannot install JupyterLab: check the network connection and run `pillars lab` again";
 
 const MONTH: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
@@ -71,11 +88,11 @@ pub fn around_with_jupyterlab() -> Option<PathBuf> {
 
 /// The Python beside this program, or else the one on PATH.
 pub fn find() -> Result<Python> {
-    find_where(|_| true)
+    find_where(LAB.oldest, |_| true)
 }
 
 /// The first Python that is `preferred`, or else the first of all.
-fn find_where(preferred: impl Fn(&Python) -> bool) -> Result<Python> {
+fn find_where(oldest: (u32, u32), preferred: impl Fn(&Python) -> bool) -> Result<Python> {
     const ASK: &str = "import sys, importlib.util as u
 print('.'.join(map(str, sys.version_info[:3]))); print(sys.prefix); print(all(map(u.find_spec, ('venv', 'ensurepip'))))";
     let (mut first, mut refused) = (None, None);
@@ -97,7 +114,7 @@ print('.'.join(map(str, sys.version_info[:3]))); print(sys.prefix); print(all(ma
             prefix: PathBuf::from(prefix),
             makes_environments: makes == "True",
         };
-        if !python.is_new_enough() {
+        if !python.is_at_least(oldest) {
             refused.get_or_insert(python.version);
         } else if preferred(&python) {
             return Ok(python);
@@ -108,7 +125,7 @@ print('.'.join(map(str, sys.version_info[:3]))); print(sys.prefix); print(all(ma
     if let Some(python) = first {
         return Ok(python);
     }
-    let (major, minor) = OLDEST;
+    let (major, minor) = oldest;
     match refused {
         Some(version) => bail!(
             "Python {version} is too old: install Python {major}.{minor} or newer and make sure that `python3` on PATH starts it"
@@ -124,10 +141,14 @@ pub fn sys_prefix() -> Result<PathBuf> {
     around().map_or_else(|| Ok(find()?.prefix), Ok)
 }
 
-/// The folder of our own environment, whether it exists or not. Each list of packages has its own folder,
-/// so that an update does not remove the files of a JupyterLab that is running.
+/// The folder of the environment of `pillars lab`, whether it exists or not.
 pub fn environment_dir() -> Result<PathBuf> {
-    Ok(data_dir()?.join(format!("python/{:016x}", hash(REQUIREMENTS))))
+    folder_of(&LAB)
+}
+
+/// Each list of packages has its own folder, so that an update does not remove the files of a JupyterLab that is running.
+pub fn folder_of(wanted: &Environment) -> Result<PathBuf> {
+    Ok(data_dir()?.join(format!("python/{:016x}", hash(wanted.requirements))))
 }
 
 /// Whether the environment is complete and its Python still exists: an update of the system may have removed it.
@@ -143,8 +164,9 @@ fn has_jupyterlab(dir: &Path) -> bool {
     python.stdout(Stdio::null()).stderr(Stdio::null()).status().is_ok_and(|status| status.success())
 }
 
-/// Marks the environment as used, and removes those that have not been used for a month.
+/// Marks the environment as used, and removes those of other versions that have not been used for a month.
 pub fn tidy_environments(dir: &Path) {
+    let current = [&LAB, &TEACHING].map(|it| folder_of(it).unwrap_or_default());
     let now = std::time::SystemTime::now();
     let finished = fs::File::options().append(true).open(dir.join(FINISHED));
     let _ = finished.and_then(|file| file.set_modified(now));
@@ -158,31 +180,34 @@ pub fn tidy_environments(dir: &Path) {
             && path.join("pyvenv.cfg").exists();
         let started = fs::metadata(path.join(FINISHED)).and_then(|data| data.modified());
         let age = started.ok().and_then(|then| now.duration_since(then).ok());
-        if is_ours && age.is_some_and(|age| age > MONTH) {
+        if is_ours && !current.contains(&path) && age.is_some_and(|age| age > MONTH) {
             let _ = fs::remove_dir_all(path);
         }
     }
 }
 
-/// Creates the environment, or completes it. If another process is doing that, this function waits for it.
+/// Creates the environment of `pillars lab`.
 pub fn set_up_environment(dir: &Path) -> Result<()> {
-    let _lock = alone(dir).map_err(|error| {
-        anyhow::anyhow!("cannot create {}: {error}{}", dir.display(), hint(&error))
-    })?;
+    set_up(&LAB, dir)
+}
+
+/// Creates an environment, or completes it. If another process is doing that, this function waits for it.
+pub fn set_up(wanted: &Environment, dir: &Path) -> Result<()> {
+    let _lock = alone(dir)?;
     if environment_is_ready(dir) {
         return Ok(());
     }
     let has_uv = finish(Command::new("uv").arg("--version"), &mut |_| {}).is_ok();
-    let for_pip = if has_uv { None } else { Some(with_pip()?) };
-    let mut task = Task::new("Python environment with JupyterLab");
+    let for_pip = if has_uv { None } else { Some(with_pip(wanted)?) };
+    let mut task = Task::new(wanted.title);
     task.at(0.0, "creating");
     if let Some(python) = for_pip {
-        install_with_pip(&python, dir, &mut task)?;
-    } else if let Err(error) = install_with_uv(dir, &mut task) {
+        install_with_pip(wanted, &python, dir, &mut task)?;
+    } else if let Err(error) = install_with_uv(wanted, dir, &mut task) {
         // Pip may know a mirror or a certificate, and uv does not read pip's settings.
-        let Ok(python) = with_pip() else { return Err(error) };
-        say(&format!("trying pip, because uv has failed:\n{}", error.root_cause()));
-        install_with_pip(&python, dir, &mut task)?;
+        let Ok(python) = with_pip(wanted) else { return Err(error) };
+        say("trying pip, because uv has failed");
+        install_with_pip(wanted, &python, dir, &mut task)?;
     }
     let settings = dir.join("share/jupyter/lab/settings");
     fs::create_dir_all(&settings)
@@ -195,8 +220,8 @@ pub fn set_up_environment(dir: &Path) -> Result<()> {
 }
 
 /// A Python that can create an environment with pip.
-fn with_pip() -> Result<Python> {
-    let python = find_where(|python| python.makes_environments)?;
+fn with_pip(wanted: &Environment) -> Result<Python> {
+    let python = find_where(wanted.oldest, |python| python.makes_environments)?;
     if !python.makes_environments {
         bail!(
             "Python {} ({}) cannot create virtual environments, because its modules venv and ensurepip are missing: install them (on Debian and Ubuntu with `apt install python3-venv`), or put uv on PATH",
@@ -208,16 +233,16 @@ fn with_pip() -> Result<Python> {
 }
 
 /// Runs the command that creates an empty environment in `dir`, and returns the path of its list of packages.
-fn create(command: &mut Command, dir: &Path) -> Result<PathBuf> {
+fn create(wanted: &Environment, command: &mut Command, dir: &Path) -> Result<PathBuf> {
     finish(without_outer(command), &mut |_| {})
         .with_context(|| format!("cannot create a Python environment in {}", dir.display()))?;
     let list = dir.join(UNFINISHED);
-    write_whole(&list, REQUIREMENTS.as_bytes())
+    write_whole(&list, wanted.requirements.as_bytes())
         .with_context(|| format!("cannot write {}", list.display()))?;
     Ok(list)
 }
 
-fn install_with_uv(dir: &Path, task: &mut Task) -> Result<()> {
+fn install_with_uv(wanted: &Environment, dir: &Path, task: &mut Task) -> Result<()> {
     let uv = |arguments: &[&str]| {
         let mut uv = Command::new("uv");
         // Uv would read the settings of a project in the user's folder.
@@ -225,11 +250,11 @@ fn install_with_uv(dir: &Path, task: &mut Task) -> Result<()> {
         uv
     };
     // Uv can also find or download a Python.
-    let any = |_| format!(">={}.{}", OLDEST.0, OLDEST.1).into();
-    let python = find().map_or_else(any, |python| python.program);
+    let any = |_| format!(">={}.{}", wanted.oldest.0, wanted.oldest.1).into();
+    let python = find_where(wanted.oldest, |_| true).map_or_else(any, |python| python.program);
     // An interrupted start has left a part of the environment. Its downloads are in uv's cache.
     let _ = fs::remove_dir_all(dir);
-    let list = create(uv(&["venv"]).arg("--python").arg(python).arg(dir), dir)?;
+    let list = create(wanted, uv(&["venv"]).arg("--python").arg(python).arg(dir), dir)?;
     task.at(0.1, "looking up packages");
     let mut install = uv(&["pip", "install"]);
     install.arg("--python").arg(dir.join("bin/python")).arg("-r").arg(list);
@@ -238,11 +263,20 @@ fn install_with_uv(dir: &Path, task: &mut Task) -> Result<()> {
         Some("Prepared") => task.at(0.9, "installing"),
         _ => {}
     })
-    .context(NOT_INSTALLED)
+    .map_err(|said| failed(wanted.failure, &said, dir))
 }
 
-fn install_with_pip(python: &Python, dir: &Path, task: &mut Task) -> Result<()> {
-    let list = create(Command::new(&python.program).args(["-m", "venv", "--clear"]).arg(dir), dir)?;
+fn install_with_pip(
+    wanted: &Environment,
+    python: &Python,
+    dir: &Path,
+    task: &mut Task,
+) -> Result<()> {
+    let list = create(
+        wanted,
+        Command::new(&python.program).args(["-m", "venv", "--clear"]).arg(dir),
+        dir,
+    )?;
     let mut pip = Command::new(dir.join("bin/python"));
     pip.args([
         "-m",
@@ -258,12 +292,12 @@ fn install_with_pip(python: &Python, dir: &Path, task: &mut Task) -> Result<()> 
         "off",
         "-r",
     ]);
-    let mut packages = 0.0;
+    let (mut packages, all) = (0.0, wanted.requirements.lines().count() as f64);
     finish(without_outer(pip.arg(&list)), &mut |line| {
         let Some((verb, rest)) = line.trim_start().split_once(' ') else { return };
         match verb {
             "Collecting" => packages += 1.0,
-            "Installing" => packages = PACKAGES,
+            "Installing" => packages = all,
             _ => return,
         }
         let what = rest.split([' ', '=', '<', '>', '!', '~', '[']).next().unwrap_or_default();
@@ -272,36 +306,48 @@ fn install_with_pip(python: &Python, dir: &Path, task: &mut Task) -> Result<()> 
         } else {
             "installing".to_owned()
         };
-        task.at(0.9 * f64::min(packages / PACKAGES, 1.0), &words);
+        task.at(0.9 * f64::min(packages / all, 1.0), &words);
     })
-    .context(NOT_INSTALLED)
+    .map_err(|said| failed(wanted.failure, &said, dir))
 }
 
-/// Locks the parent folder of the environments until the returned file is dropped.
-fn alone(dir: &Path) -> std::io::Result<fs::File> {
-    fs::create_dir_all(dir)?;
-    let file = fs::File::create(dir.with_file_name("lock"))?;
-    if file.try_lock().is_err() {
-        say("waiting for another `pillars lab`, which is installing JupyterLab");
-        file.lock()?;
+/// One sentence for an installer's failure. Its own messages go to a file in `dir`.
+pub fn failed(sentence: &str, said: &anyhow::Error, dir: &Path) -> anyhow::Error {
+    let log = dir.join("install.log");
+    match fs::write(&log, format!("{said:#}\n")) {
+        Ok(()) => anyhow!("{sentence} (details are in {})", log.display()),
+        Err(error) => anyhow!("cannot write in {}: {error}{}", dir.display(), hint(&error)),
     }
-    Ok(file)
+}
+
+/// Creates `dir`, and locks its parent folder until the returned file is dropped.
+pub fn alone(dir: &Path) -> Result<fs::File> {
+    let lock = || {
+        fs::create_dir_all(dir)?;
+        let file = fs::File::create(dir.with_file_name("lock"))?;
+        if file.try_lock().is_err() {
+            say("waiting for another `pillars`, which is installing its tools");
+            file.lock()?;
+        }
+        Ok(file)
+    };
+    lock().map_err(|error| anyhow!("cannot create {}: {error}{}", dir.display(), hint(&error)))
 }
 
 impl Python {
-    fn is_new_enough(&self) -> bool {
+    pub fn is_at_least(&self, oldest: (u32, u32)) -> bool {
         let mut parts = self.version.split('.').map(|part| part.parse().unwrap_or(0));
-        (parts.next().unwrap_or(0), parts.next().unwrap_or(0)) >= OLDEST
+        (parts.next().unwrap_or(0), parts.next().unwrap_or(0)) >= oldest
     }
 }
 
 /// Removes variables of an active environment, which would change what this Python imports.
-fn without_outer(command: &mut Command) -> &mut Command {
+pub fn without_outer(command: &mut Command) -> &mut Command {
     command.env_remove("PYTHONHOME").env_remove("PYTHONPATH").env_remove("VIRTUAL_ENV")
 }
 
 /// Runs `command`, calls `line` for each line that it prints, and puts its last lines into the error if it fails.
-fn finish(command: &mut Command, line: &mut dyn FnMut(&str)) -> Result<()> {
+pub fn finish(command: &mut Command, line: &mut dyn FnMut(&str)) -> Result<()> {
     let mut child =
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
     let (sender, lines) = mpsc::channel();

@@ -124,9 +124,11 @@ class Wheel(unittest.TestCase):
         with self.assertRaisesRegex(AssertionError, "has no homework, .* in a checkout"):
             self.runs(self.python.with_name("pillars"), "homework", "assign", "course")
 
-    def test_a_book_without_its_extra_names_the_extra(self):
-        with self.assertRaisesRegex(AssertionError, r"\Abook: .* pillars-kernel\[book\]\n\Z"):
-            self.runs(self.python.with_name("pillars"), "book")
+    def test_the_program_makes_slides_with_the_nbconvert_beside_it_and_fetches_nothing(self):
+        program = ["env", f"PILLARS_HOME={self.folder / 'unused'}", self.python.with_name("pillars")]
+        self.runs(*program, "slides", self.sources / "notebooks/06-cap.ipynb", "--output-dir", "decks")
+        self.assertIn("Reveal.initialize", (self.folder / "decks/06-cap.slides.html").read_text())
+        self.assertFalse((self.folder / "unused").exists())
 
     def test_students_get_the_chapters_and_no_solutions(self):
         notebooks = [path.read_text() for path in (self.sources / "notebooks").rglob("*.ipynb")]

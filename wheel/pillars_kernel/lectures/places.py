@@ -1,14 +1,15 @@
 """Where the templates and their JavaScript libraries are: in a checkout, or among Jupyter's data."""
 
+import os
 import sys
 from pathlib import Path
 
 from jupyter_core.paths import jupyter_path
 
-# These exist only if this file is in a checkout.
-ROOT = Path(__file__).resolve().parents[3]
-TEMPLATES = ROOT / "wheel/templates"
-MANIFEST = ROOT / "notebooks/lectures/package.json"
+# The templates are beside this package in a checkout, and in the sources that a wheel installs.
+TEMPLATES = Path(__file__).resolve().parents[2] / "templates"
+# This exists only in a checkout.
+MANIFEST = TEMPLATES.parents[1] / "notebooks/lectures/package.json"
 
 
 class Incomplete(SystemExit, Exception):
@@ -23,6 +24,8 @@ def templates() -> list[Path]:
 
 def node_modules() -> Path | None:
     """The folder with MathJax, Mermaid and reveal.js. A checkout has it from npm, and a wheel in a template."""
+    if prepared := os.environ.get("PILLARS_NODE_MODULES"):  # by the program, see src/cli/setup/javascript.rs
+        return Path(prepared)
     homes = [MANIFEST.parent, *(folder / "pillars-page" for folder in templates())]
     return next((home / "node_modules" for home in homes if (home / "node_modules").is_dir()), None)
 
@@ -31,7 +34,7 @@ def required_node_modules() -> Path:
     if folder := node_modules():
         return folder
     if MANIFEST.is_file():
-        cure = f"run `npm ci --prefix {MANIFEST.parent}` once"
+        cure = f"use `pillars slides` or `pillars handout`, or run `npm ci --prefix {MANIFEST.parent}` once"
         raise Incomplete(f"MathJax, Mermaid and reveal.js are not there yet: {cure}")
     raise Incomplete(
         "this Pillars was built without MathJax, Mermaid and reveal.js: install it from the wheels of a release, "

@@ -1,4 +1,4 @@
-//! The chapters that a lecturer has named, with the data that they read and the code that they load.
+//! The chapters that a lecturer has named, with their slides, the data that they read and the code that they load.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, bail};
 
 use super::File;
-use crate::commands::chapters::originals;
+use crate::commands::chapters::{deck_of, originals};
 
 /// The files for the folder `notebooks` of a course. A name may also be a list with commas.
-pub fn files(names: &[String]) -> Result<Vec<File>> {
+pub fn files(names: &[String], course: &Path) -> Result<Vec<File>> {
     let names = names.iter().flat_map(|list| list.split(',')).map(str::trim);
     let names: Vec<&str> = names.filter(|name| !name.is_empty()).collect();
     if names.is_empty() {
@@ -30,6 +30,11 @@ pub fn files(names: &[String]) -> Result<Vec<File>> {
             paths.extend(entries(&data)?);
         }
         paths.extend(entries(&folder.join("shared"))?.into_iter().filter(is_named));
+        // The slides would not fit another version of the chapter.
+        let kept = fs::read(course.join("notebooks").join(chapter.strip_prefix(&folder)?)).ok();
+        if kept.is_none_or(|kept| kept == text.as_bytes()) {
+            paths.extend(deck_of(&chapter).iter().map(|name| folder.join(name)));
+        }
         paths.push(chapter);
     }
     paths.sort();
@@ -78,7 +83,7 @@ mod tests {
 
     #[test]
     fn a_chapter_brings_the_shared_files_that_it_loads() {
-        let files = files(&["6e".to_owned()]).unwrap();
+        let files = files(&["6e".to_owned()], Path::new("course")).unwrap();
         let has = |name: &str| files.iter().any(|file| file.name.ends_with(name));
         assert!(has("shared/ring.rs") && !has("shared/register.rs"));
     }

@@ -58,7 +58,8 @@ pub fn commit(url: &str, revision: &str) -> Result<String> {
     }
 }
 
-fn git(folder: &Path, arguments: &[&str]) -> Result<String> {
+/// What git prints.
+pub fn git(folder: &Path, arguments: &[&str]) -> Result<String> {
     let mut git = Command::new("git");
     git.args(arguments).current_dir(folder).env("GIT_TERMINAL_PROMPT", "0").stdin(Stdio::null());
     let ran = git.output().context("git is not installed")?;

@@ -8,6 +8,7 @@ use clap::Args;
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
 use serde_json::Value;
 
+use super::clone::Checkout;
 use super::git;
 use crate::setup::python;
 
@@ -23,7 +24,7 @@ const RESERVED: &AsciiSet = &CONTROLS.add(b' ').add(b'#').add(b'%').add(b'?').ad
 #[derive(Args)]
 #[group(multiple = false)]
 pub struct Origin {
-    /// Install Pillars from the wheels in DIR; default: from where this program was installed
+    /// Install Pillars from the wheels in DIR; default: from where this program was installed or cloned
     #[arg(long, value_name = "DIR")]
     wheels: Option<PathBuf>,
     /// Install Pillars from this git repository, which needs Rust; URL@TAG chooses a tag or a branch
@@ -70,8 +71,15 @@ impl Pin {
         )
     }
 
+    pub fn of_this_program() -> Option<Result<Self>> {
+        let Some(clone) = Checkout::find() else { return Self::of_installation() };
+        Some(
+            repository(&clone.address()).map(|(url, _)| Self::Commit { url, commit: clone.commit }),
+        )
+    }
+
     /// Installers record from which file or repository they took a package.
-    fn of_this_program() -> Option<Result<Self>> {
+    fn of_installation() -> Option<Result<Self>> {
         let info = format!("site-packages/pillars_kernel-{VERSION}.dist-info/direct_url.json");
         let mut pythons = fs::read_dir(python::around()?.join("lib")).ok()?.flatten();
         let text = pythons.find_map(|python| fs::read(python.path().join(&info)).ok())?;
@@ -96,6 +104,11 @@ impl Pin {
             .filter(|name| name.starts_with("pillars_") && name.ends_with(".whl"))
             .collect();
         names.sort();
+        if let Some(solvers) = names.iter().find(|name| name.starts_with("pillars_homework-")) {
+            bail!(
+                "{place} has {solvers}, whose solvers the course would publish with its wheels: delete that file, which is not needed once it is installed"
+            );
+        }
         if !names.iter().any(|name| name.starts_with(&format!("pillars_kernel-{VERSION}-"))) {
             bail!(
                 "{place} has no wheel of pillars-kernel {VERSION}: name its folder with --wheels"

@@ -20,6 +20,8 @@ ENVIRONMENT = CACHE / "environment"
 EXECUTED = CACHE / "executed"
 PYTHON = ENVIRONMENT / "bin/python"
 PILLARS = ENVIRONMENT / "bin/pillars"
+# A link to the program that has made this course.
+MAKER = CACHE / "program"
 
 
 def main() -> None:
@@ -28,18 +30,20 @@ def main() -> None:
     asked = parser.parse_args()
 
     os.chdir(CACHE.parent)
-    os.environ["PILLARS_HOME"] = str(CACHE / "home")
-    # The pinned kernel comes before any other on this machine.
-    os.environ["JUPYTER_PATH"] = str(ENVIRONMENT / "share/jupyter")
     notebooks = find_notebooks()
 
-    install()
+    pillars, python = already_installed() or install()
+    # Wheels bring the library for cells. After an installation from git, this compiles it once.
+    run(pillars, "install", "--no-polars", "--prefix", CACHE, failure="the kernel is not ready: see above")
+    # The pinned kernel comes before any other on this machine.
+    os.environ["JUPYTER_PATH"] = str(CACHE / "share/jupyter")
+
     if asked.accept:
-        run(PILLARS, "accept", *notebooks, failure="a notebook has failed: mend the error above")
-    check(notebooks)
+        run(pillars, "accept", *notebooks, failure="a notebook has failed: mend the error above")
+    check(notebooks, pillars, python)
     print("== Making the book and the slides", flush=True)
     options = [f"--title={title()}", f"--output={SITE}", "--slides", "--no-guides"]
-    run(PILLARS, "book", *options, *notebooks, failure="there is no new book: mend the error above")
+    run(pillars, "book", *options, *notebooks, failure="there is no new book: mend the error above")
 
 
 def find_notebooks() -> list[Path]:
@@ -57,8 +61,19 @@ def title() -> str:
     return next((line[2:] for line in lines if line.startswith("# ")), CACHE.parent.name)
 
 
-def install() -> None:
+def already_installed() -> tuple[Path, Path] | None:
+    """The program that has made this course and its Python, if it is still the pinned version."""
+    if not MAKER.is_file():
+        return None
+    asked = subprocess.run([MAKER.resolve(), "pinned", REQUIREMENTS], stdout=subprocess.PIPE, text=True, check=False)
+    if asked.returncode == 1:  # it has said why its tools cannot be installed
+        sys.exit(1)
+    return (MAKER.resolve(), Path(asked.stdout.strip())) if asked.returncode == 0 else None
+
+
+def install() -> tuple[Path, Path]:
     """Installs exactly the pinned packages, unless the cache has them."""
+    os.environ["PILLARS_HOME"] = str(CACHE / "home")
     wanted = f"{ENVIRONMENT}\n{sys.version}\n{REQUIREMENTS.read_text('utf-8')}"
     stamp = ENVIRONMENT / "installed"
     if not (PYTHON.exists() and stamp.is_file() and stamp.read_text("utf-8") == wanted):
@@ -66,8 +81,7 @@ def install() -> None:
         check_prerequisites()
         make_environment()
         stamp.write_text(wanted, "utf-8")
-    # Wheels bring the library for cells. After an installation from git, this compiles it once.
-    run(PILLARS, "install", "--no-polars", "--prefix", ENVIRONMENT, failure="the kernel is not ready: see above")
+    return PILLARS, PYTHON
 
 
 def check_prerequisites() -> None:
@@ -97,22 +111,22 @@ def make_environment() -> None:
     run(*pip, "check", *options, failure=f"a package is missing: add the one named above to {REQUIREMENTS}")
 
 
-def check(notebooks: list[Path]) -> None:
+def check(notebooks: list[Path], pillars: Path, python: Path) -> None:
     print("== Executing the notebooks", flush=True)
     shutil.rmtree(EXECUTED, ignore_errors=True)
     with ThreadPoolExecutor(min(os.cpu_count() or 1, 4)) as pool:
-        list(pool.map(execute, notebooks))
+        list(pool.map(lambda notebook: execute(notebook, python), notebooks))
     failure = "a cell has failed, or an output has changed; if the new outputs are right, add --accept"
-    run(PILLARS, "check", NOTEBOOKS, "--executed", EXECUTED, failure=failure)
+    run(pillars, "check", NOTEBOOKS, "--executed", EXECUTED, failure=failure)
 
 
-def execute(notebook: Path) -> None:
+def execute(notebook: Path, python: Path) -> None:
     """Writes an executed copy. A cell that fails is saved with its error, which `pillars check` then reports."""
     folder = EXECUTED / notebook.parent.relative_to(NOTEBOOKS)
     options = ["--execute", "--allow-errors", "--ExecutePreprocessor.kernel_name=pillars", "--log-level=ERROR"]
     options += ["--to=notebook", f"--output-dir={folder}"]
     pattern = glob.escape(str(notebook))  # nbconvert reads a name as a pattern
-    run(PYTHON, "-m", "nbconvert", *options, pattern, failure=f"nbconvert could not execute {notebook}: see above")
+    run(python, "-m", "nbconvert", *options, pattern, failure=f"nbconvert could not execute {notebook}: see above")
 
 
 def run(*command: str | Path, failure: str) -> None:

@@ -1,0 +1,27 @@
+//! `pillars slides` and `pillars handout`: start wheel/pillars_kernel/lectures.
+
+use std::ffi::OsString;
+use std::process::ExitCode;
+
+use anyhow::Result;
+use clap::Args;
+
+use crate::setup::tools;
+
+#[derive(Args)]
+#[command(disable_help_flag = true)]
+pub struct Lectures {
+    /// Notebooks or folders of them, and the options that `--help` lists
+    #[arg(value_name = "NOTEBOOK|DIR", required = true)]
+    #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
+    arguments: Vec<OsString>,
+}
+
+impl Lectures {
+    pub fn run(self, command: &str) -> Result<ExitCode> {
+        let mut python = tools::for_publishing(tools::LECTURES)?;
+        // A file such as `queue.py` in the lecturer's folder must not replace a module.
+        python.env("PYTHONSAFEPATH", "1").args(["-m", "pillars_kernel.lectures", command]);
+        tools::hand_over(python.args(self.arguments))
+    }
+}
