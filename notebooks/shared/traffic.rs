@@ -87,3 +87,31 @@ fn stale_reads(run: &Outcome<RegisterSpec>) -> usize {
     let (stale, _all) = RegisterSpec::stale(&run.history);
     stale
 }
+
+/// A stretch of time in seconds.
+type Period = std::ops::Range<f64>;
+
+/// The same in milliseconds, which a scenario needs.
+fn ms(period: Period) -> std::ops::Range<f64> {
+    1000.0 * period.start..1000.0 * period.end
+}
+
+/// The results of these runs until `end`, with all times in seconds. Draw them with
+/// `outcomes`, since the library's own labels and rates assume milliseconds.
+fn in_seconds(runs: &[Outcome<RegisterSpec>], step: f64, end: f64) -> OverTime {
+    let mut histories = vec![];
+    for run in runs {
+        let mut requests = run.history.operations().to_vec();
+        for request in &mut requests {
+            request.invoked /= 1000.0;
+            request.ended /= 1000.0;
+        }
+        histories.push(RegisterHistory::of(requests).unwrap());
+    }
+    histories.over_time(step).during(0.0..end)
+}
+
+/// Draws the outcomes of results that are in seconds.
+fn outcomes(title: &str, results: &OverTime) -> Chart {
+    results.share_chart(title).x("time (s)")
+}
