@@ -323,7 +323,7 @@ class Lecturer(Reader):
         either = page.get_by_role("button", name="Play this board").or_(page.get_by_text("shows a recorded run"))
         expect(either.first).to_be_visible()
         is_recorded = page.get_by_text("shows a recorded run").count() > 0
-        verdict = "The goal “a stale read” is " + ("reached." if is_recorded else "not reached yet.")
+        verdict = "The goal “a stale read” is " + ("reached." if is_recorded else "not reached. No write has completed")
         expect(page.get_by_text(verdict).first).to_be_visible()
 
     def test_formulas_diagrams_and_pictures_are_drawn(self):

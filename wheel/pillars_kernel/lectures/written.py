@@ -120,11 +120,16 @@ def written(entry: Any, carrier: Any, cells: list[Any], records: list[Any], is_i
 def show_view(content: Content, outputs: list[Any]) -> str:
     """Finds the positions of the controls and the step, and returns the text of the outputs at those positions."""
     positions, step = content.view.get("set", {}), content.view.get("step")
-    described, sentence = "\n".join(map(plain, outputs)), ""
+    described, run, sentence = "\n".join(map(plain, outputs)), "", ""
     pages = "".join(output.get("data", {}).get("text/html", "") for output in outputs)
     try:
         page = page_at(pages, positions)
-        described = text_of(page) if positions else described
+        if positions:
+            described = text_of(page)
+            # At these positions a moving picture has no description, so its film stands for it.
+            run = json.dumps(film_in(page)) if "data-film=" in page else ""
+        if "crop" in content.view and "data-film=" in page:
+            raise Mistake('a moving picture cannot be cropped; remove "crop"')
         if step is not None:
             found = chosen(film_in(page), step)
             content.view["step"], sentence = found.number, found.sentence
@@ -134,7 +139,7 @@ def show_view(content: Content, outputs: list[Any]) -> str:
         content.mistakes.append(str(mistake))
 
     if outputs and not has_tag(content.source, "nbval-ignore-output"):
-        content.seen[f'the output of the cell "{content.source.get("id")}"'] = described + sentence
+        content.seen[f'the output of the cell "{content.source.get("id")}"'] = described + run + sentence
     return described
 
 

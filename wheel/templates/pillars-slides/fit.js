@@ -3,6 +3,8 @@
 
 // A moving picture that is narrower than this puts its parts above each other.
 const NARROWEST_FILM = 720;
+// Below this factor, the back row cannot read its labels.
+const SMALLEST_FILM = 15 / 13;
 // A slide is wide and low. So the sentence stands beside the controls, and logs take the place of the space-time diagram.
 // The words of later steps would answer the question that the room is asked.
 const FILM_STYLE = new CSSStyleSheet();
@@ -27,6 +29,12 @@ FILM_STYLE.replaceSync(`
     .logs { margin-bottom: 90px; &:not(:has(td:nth-child(8))) { zoom: 1.4 } }
     .legend { position: absolute; bottom: 22px; left: 56% }
   }
+  :host(:not([data-without=""])) .run :is(.highlights, .legend) { display: none }
+  :host([data-without=stage]) .run:not(:has(.logs td)) .columns {
+    grid-template-columns: 65% !important;
+    justify-content: center;
+    > :first-child { display: none }
+  }
 `);
 
 /** @param {HTMLElement} body */
@@ -40,11 +48,27 @@ function fit(body) {
   const hasFigure = body.querySelector(":scope > .figure") !== null;
   if (!hasFigure) return ["roomy", "", "tight"].some((layout) => ((body.dataset.layout = layout), !overflows(body)));
 
+  // A run with many nodes gives up its legends, and then all but its space-time diagram.
+  const films = filmsIn(body);
+  let zoom = 0;
+  for (const without of ["", "legends", "stage"]) {
+    for (const film of films) film.dataset.without = without;
+    zoom = arrange(body);
+    if (zoom >= SMALLEST_FILM || !films.length || !body.closest(".at-step")) break;
+  }
+  return zoom >= 0.8;
+}
+
+/**
+ * Puts the text beside the figure or below it, and returns the factor by which the figure is then enlarged.
+ * @param {HTMLElement} body
+ */
+function arrange(body) {
   const canStandBeside = body.matches(":has(> .text)") && within(body, ":scope > :not(.text)").length === 1;
   const zoomWith = (/** @type {string} */ layout) => ((body.dataset.layout = layout), fill(body));
   const beside = canStandBeside ? zoomWith("beside") : 0;
   const below = zoomWith("below");
-  return (beside > 1.05 * below ? zoomWith("beside") : below) >= 0.8;
+  return beside > 1.05 * below ? zoomWith("beside") : below;
 }
 
 /**

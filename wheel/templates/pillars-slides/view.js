@@ -74,6 +74,7 @@ async function showView(slide, { set = {}, step, crop, marks = [], deleted = [] 
   }
   await figuresShown(slide);
   if (step !== undefined) {
+    slide.classList.add("at-step");
     const controls = filmsIn(slide)[0]?.controls;
     const last = controls?.scene?.last ?? -1;
     const wanted = step < 0 ? last + 1 + step : step;
