@@ -45,7 +45,7 @@ def record(course: Path) -> None:
 
     file = course / LIST
     known = file.read_bytes().splitlines() if file.exists() else []
-    if new := [bytes(path) for path in paths if bytes(path) not in known]:
+    if new := [bytes(path) for path in dict.fromkeys(paths) if bytes(path) not in known]:
         file.write_bytes(b"\n".join([*known, *new, b""]))
 
 

@@ -12,6 +12,9 @@ use crate::setup::{python, tools};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
+/// The commands, ours and nbgrader's, that need the library for cells.
+const RUN_CELLS: [&str; 4] = ["grade", "upgrade", "autograde", "validate"];
+
 /// Give each student homework of their own, and grade it with nbgrader
 #[derive(Args)]
 #[command(disable_help_flag = true)]
@@ -24,11 +27,10 @@ pub struct Homework {
 impl Homework {
     pub fn run(self) -> Result<ExitCode> {
         let script = script()?;
-        let mut python = match self.arguments.first() {
-            Some(command) if !tools::asks_for_help(&self.arguments) => {
-                tools::for_grading(!matches!(command.to_str(), Some("new" | "assign" | "solve")))?
-            }
-            _ => Command::new(python::find()?.program),
+        let mut python = if self.arguments.is_empty() || tools::asks_for_help(&self.arguments) {
+            Command::new(python::find()?.program)
+        } else {
+            tools::for_grading(RUN_CELLS.iter().any(|it| self.arguments.contains(&it.into())))?
         };
         tools::hand_over(python.arg(script).args(self.arguments))
     }

@@ -79,14 +79,12 @@ pub fn for_publishing(packages: &[&str]) -> Result<Command> {
 pub fn for_grading(runs_cells: bool) -> Result<Command> {
     let users = python::find().ok().filter(|python| python.is_at_least(TEACHING.oldest));
     let tools = Tools::with(GRADING, users)?;
-    match &tools.own {
-        Some(dir) if runs_cells => {
-            // A kernel in isolation cannot build it.
-            progress::library()?;
-            with_kernel(tools.command(), dir)
-        }
-        _ => Ok(tools.command()),
+    let Some(dir) = &tools.own else { return Ok(tools.command()) };
+    if runs_cells {
+        // A kernel in isolation cannot build it.
+        progress::library()?;
     }
+    with_kernel(tools.command(), dir)
 }
 
 /// Whether a script will only print its help, for which nothing is installed.

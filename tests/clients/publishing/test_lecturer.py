@@ -34,7 +34,7 @@ class Lecturer:
 
         passes(sys.executable, "-m", "venv", "--without-pip", home / "bare")
         self.env = os.environ | {"PILLARS_SOURCE": str(self.clone), "PILLARS_HOME": str(home / "data")}
-        self.env |= {"PILLARS_SHARED": os.environ["PILLARS_HOME"], "PATH": f"{home}/bare/bin:{os.environ['PATH']}"}
+        self.env |= {"PATH": f"{home}/bare/bin:{os.environ['PATH']}"}
 
     def git(self, *words: str) -> str:
         return passes("git", "-c", "user.name=Ada", "-c", "user.email=ada@example.org", *words, cwd=self.clone).strip()
