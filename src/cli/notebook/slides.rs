@@ -8,7 +8,7 @@ use pillars_prebuild::source_root;
 
 use crate::notebook::document::Document;
 use crate::notebook::jupytext;
-use crate::setup::python;
+use crate::setup::{python, tools};
 
 /// Tells what is wrong with the slides of the saved notebook, and returns the sentences that fail its check.
 pub fn check(notebook: &Document) -> Vec<String> {
@@ -43,8 +43,7 @@ fn findings(python: &Path, notebook: &Path) -> Result<(Vec<String>, Vec<String>)
     // Isolated, Python imports nothing from the notebook's folder.
     const START: &str = "import runpy, sys; sys.path.insert(0, sys.argv.pop(1))
 runpy.run_module('pillars_kernel.lectures.check', run_name='__main__')";
-    let root = source_root()?;
-    let code = root.join(if root.join("wheel").is_dir() { "wheel" } else { "python" });
+    let code = tools::python_code(&source_root()?);
     let output =
         Command::new(python).args(["-IB", "-c", START]).arg(code).arg(notebook).output()?;
 

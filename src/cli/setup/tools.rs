@@ -4,7 +4,7 @@
 //! environment, which the first of them installs. No package of Pillars is installed there: its code is in the sources.
 
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
 use anyhow::{Context as _, Result};
@@ -58,6 +58,11 @@ sys.exit(not all(m.version(name).startswith(start) for name, start in (it.split(
     ask.output().is_ok_and(|answer| answer.status.success())
 }
 
+/// The folder of the sources that has `pillars_kernel`. wheel/backend.py names it `python` in an installation.
+pub fn python_code(root: &Path) -> PathBuf {
+    root.join(if root.join("wheel").is_dir() { "wheel" } else { "python" })
+}
+
 /// A Python that has these packages, imports `pillars_kernel` from the sources, and finds the JavaScript libraries.
 pub fn for_publishing(packages: &[&str]) -> Result<Command> {
     let root = source_root()?;
@@ -66,8 +71,7 @@ pub fn for_publishing(packages: &[&str]) -> Result<Command> {
     let tools = Tools::with(&[packages, node].concat(), python::find().ok())?;
     let libraries = present.map_or_else(|| javascript::fetch(&root, tools.command()), Ok)?;
 
-    // wheel/backend.py gives an installation the folder `python`.
-    let code = root.join(if root.join("wheel").is_dir() { "wheel" } else { "python" });
+    let code = python_code(&root);
     let users = folders("PYTHONPATH").filter(|_| tools.own.is_none());
     let mut command = tools.command();
     command.env("PYTHONPATH", joined([code].into_iter().chain(users))?);
