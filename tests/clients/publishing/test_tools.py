@@ -205,7 +205,8 @@ class Console(unittest.TestCase):
     def setUp(self):
         # No colours, no vi mode: what a new user has.
         env = {**os.environ, "TERM": "xterm", "JUPYTER_CONFIG_DIR": tempfile.mkdtemp(), "IPYTHONDIR": tempfile.mkdtemp()}
-        self.terminal = pexpect.spawn(sys.executable, ["-m", "jupyter_console", "--kernel", "pillars"],
+        # On a busy machine, the console would give up on a completion before `shows` does.
+        self.terminal = pexpect.spawn(sys.executable, ["-m", "jupyter_console", "--kernel", "pillars", "--ZMQCompleter.timeout=30"],
                                       env=env, dimensions=(40, 100), timeout=60, encoding="utf-8")
         self.addCleanup(self.terminal.close, force=True)
         self.screen = pyte.Screen(100, 40)
