@@ -156,7 +156,7 @@ class Collection:
 
         best, *others = sorted(entries, key=rank, reverse=True)
         key, seen = (best.name, best.student), [best]
-        report.files["to grade"] += 1
+        report.files["taken for grading"] += 1
         for other in others:
             if any(map(other.is_twin, seen)):
                 report.files["copies"] += 1

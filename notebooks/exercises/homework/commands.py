@@ -153,7 +153,8 @@ def report_gaps(course: Course, grader: Grader, name: str, present: list[str], r
             earlier = f"; grades.csv has {graded[student][0]:g} points of an earlier file" if student in graded else ""
             report.note(name, student, f"missing: no notebook of {who.name or who.key} was handed in{earlier}")
     if unread := ", ".join(it for it in present if it in graded and graded[it][1]):
-        report.note(name, "", f"not final: read the answers of {unread} in the Formgrader, and repeat `grade`")
+        cure = "with `pillars homework formgrader COURSE`, and repeat `grade`"
+        report.note(name, "", f"not final: read the answers of {unread} {cure}")
 
 
 def export(folder: Path, grader: Grader) -> None:

@@ -44,7 +44,7 @@ const SCRIPT: &str = "publish.py";
 /// Files that take effect line by line. If the lecturer has one already, it needs these lines.
 const LISTS: [(&str, &str); 2] = [
     (".gitattributes", "*.ipynb diff=pillars\n"),
-    (".gitignore", "/.pillars\n/site\n/wheels\n.ipynb_checkpoints\n*.private.slides.html\n"),
+    (".gitignore", "/.pillars\n/site\n/wheels\n.ipynb_checkpoints\n*.slides.html\n"),
 ];
 
 /// Files that are the same in every course.

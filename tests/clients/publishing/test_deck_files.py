@@ -115,6 +115,13 @@ def test_a_change_after_the_confirmation_fails_until_the_next(talk, change):
     assert talk.failures() == ""
 
 
+def test_a_slide_of_words_alone_depends_on_the_results_before_it(talk):
+    talk.text.write_text(slide("A", "cell: run") + "## Fewer than half wait\nRemember that.")
+    confirm(talk.file, talk.notebook)
+    talk.notebook.cells[1].outputs[0].text = "share: 0.9"
+    assert "Fewer than half wait" in talk.failures()
+
+
 def test_a_step_is_chosen_by_its_sentence_at_the_position_of_the_controls(talk):
     talk.of_chapter("06-cap")
     settings = ["cell: opening", "output: 1", 'step: first "node 2" and "answers refused"']

@@ -94,7 +94,7 @@ class Decks(unittest.TestCase):
     def test_what_has_drifted_or_is_misspelt_gets_one_sentence(self):
         self.assertEqual(Deck(lecture({"title": "5 nodes vote"}), "").warnings, [])
         for entry, words in [
-            ({"title": "7 nodes vote"}, "says 7, but its section does not"),
+            ({"title": "7 nodes vote"}, "says 7, but its section of the notebook does not"),
             ({"title": "The wait is 1.001"}, "says 1.001"),
             ({"title": "{{median #}}"}, "fits 0 places"),
             ({"title": "{{#}}"}, "fits 4 places"),

@@ -12,6 +12,7 @@ from traitlets.config import Config
 from .authoring import confirm, write_text
 from .exporters import HandoutPdf, Slides
 from .mistake import Mistake
+from .script import Beside
 
 
 def arguments() -> argparse.Namespace:
@@ -77,8 +78,12 @@ def export(asked: argparse.Namespace) -> int:
 def author(asked: argparse.Namespace) -> int:
     status = 0
     for file in notebooks(asked.paths):
+        notebook = read(file)
+        if asked.confirm and file not in asked.paths and not Beside.of(file, notebook).deck:
+            print(f"{file}: no deck to confirm")
+            continue
         try:
-            print((write_text if asked.text else confirm)(file, read(file)))
+            print(write_text(file, notebook) if asked.text else f"{confirm(file, notebook)}: confirmed")
         except Mistake as mistake:
             print(f"{file}: {mistake}", file=sys.stderr)
             status = 1

@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from .script import Beside, Script
+from .script import DECK, Beside, Script, deck_file
 
 
 class Node(dict[str, Any]):
@@ -23,7 +23,13 @@ class Node(dict[str, Any]):
 
 def script_of(file: Path) -> Script:
     notebook = json.loads(file.read_text("utf-8-sig"), object_hook=Node)
-    return Script(notebook.cells, Beside.of(file, notebook))
+    script = Script(notebook.cells, Beside.of(file, notebook))
+    if script.mistakes and script.beside.deck not in (None, deck_file(file)):
+        script.remarks.append(
+            "this copy has the deck of its original: `pillars slides --text NOTEBOOK` gives it one to edit, "
+            f'and without "{DECK}" in its metadata it has none'
+        )
+    return script
 
 
 if __name__ == "__main__":

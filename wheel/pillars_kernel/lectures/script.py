@@ -17,6 +17,7 @@ from .written import Content, cell_named, written
 
 # In a notebook's metadata: the name of its deck, which a copy with another name or in another folder keeps.
 DECK = "pillars_slides"
+CONFIRM = "`pillars slides --confirm NOTEBOOK`"
 CHAPTERS = (Path(__file__).resolve().parents[3] / "notebooks", Path(sys.prefix, "share/pillars/source/notebooks"))
 
 
@@ -103,7 +104,7 @@ class Script:
 
         self.confirmed = confirmed(text)
         if self.confirmed is None:
-            self.remarks.append(f"{file} is not confirmed, so its words can drift: run `pillars slides --confirm`")
+            self.remarks.append(f"{file} is not confirmed, so its words can drift: run {CONFIRM}")
         for entry in entries:
             self.add(entry, self.slides[-1].carrier if self.slides else shown[0])
 
@@ -131,11 +132,11 @@ class Script:
         """Compares what is typed on the slide with the notebook."""
         entry, carrier, seen = slide.entry, slide.carrier, dict(slide.content.seen)
         for number, sentences in grounds(entry.keys, [*self.sections[id(carrier)], slide.content.source]).items():
-            seen[f"the number {number:g} or what the notebook says of it"] = " ".join(sentences)
+            seen[f"the source of its number {number:g}"] = " ".join(sentences)
             if not sentences:
                 # Metadata has always been free to have such numbers.
                 (self.mistakes if entry.line else self.remarks).append(
-                    f"{entry.place} says {number:g}, but its section does not; "
+                    f"{entry.place} says {number:g}, but its section of the notebook does not; "
                     f'take it from the outputs, make them agree, or list it under "given"'
                 )
         if not entry.line:
@@ -146,5 +147,5 @@ class Script:
         if self.confirmed is not None and (new := [name for name, it in prints.items() if it not in self.confirmed]):
             self.outdated.append(
                 f"{entry.place}, “{slide.content.title}”, may be outdated: {new[0]} is new or has changed; "
-                "read the slide, and then run `pillars slides --confirm`"
+                f"read the slide, and then run {CONFIRM}"
             )

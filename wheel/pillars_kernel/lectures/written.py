@@ -138,8 +138,10 @@ def show_view(content: Content, outputs: list[Any]) -> str:
             raise
         content.mistakes.append(str(mistake))
 
-    if outputs and not has_tag(content.source, "nbval-ignore-output"):
-        content.seen[f'the output of the cell "{content.source.get("id")}"'] = described + run + sentence
+    # A slide may speak of results without showing them.
+    seen = described + run + sentence if outputs else "\n".join(map(plain, results(content.source)))
+    if seen and not has_tag(content.source, "nbval-ignore-output"):
+        content.seen[f'the output of the cell "{content.source.get("id")}"'] = seen
     return described
 
 

@@ -116,7 +116,7 @@ def check(notebooks: list[Path], pillars: Path, python: Path) -> None:
     shutil.rmtree(EXECUTED, ignore_errors=True)
     with ThreadPoolExecutor(min(os.cpu_count() or 1, 4)) as pool:
         list(pool.map(lambda notebook: execute(notebook, python), notebooks))
-    failure = "a cell or a slide has failed, or an output has changed; if the new outputs are right, add --accept"
+    failure = "the check has failed: mend the cells and slides named above; to keep changed outputs, add --accept"
     run(pillars, "check", NOTEBOOKS, "--executed", EXECUTED, failure=failure)
 
 
