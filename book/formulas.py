@@ -1,5 +1,4 @@
-"""A Sphinx extension that typesets formulas during the build, so that no page loads MathJax's megabyte of scripts.
-Mermaid needs a browser, and is loaded by the pages that have a diagram."""
+"""A Sphinx extension that typesets formulas during the build, so that no page loads MathJax's megabyte of scripts."""
 
 import html
 import json
@@ -16,7 +15,6 @@ from book import ROOT
 
 log = logging.getLogger(__name__)
 NODE_MODULES = required_node_modules()
-MERMAID = NODE_MODULES / "@mermaid-js/tiny"
 
 
 def setup(app: Any) -> dict[str, bool]:
@@ -24,8 +22,6 @@ def setup(app: Any) -> dict[str, bool]:
     app.add_css_file("formulas.css")
     app.connect("doctree-read", collect)
     app.connect("env-updated", typeset)
-    app.connect("doctree-resolved", mark_diagrams)
-    app.connect("html-page-context", load_mermaid)
     return {"parallel_read_safe": True}
 
 
@@ -60,18 +56,3 @@ def write(writer: Any, node: Any) -> None:
     tag = "div" if is_block else "span"
     writer.body.append(f"{writer.starttag(node, tag, '', CLASS='math')}{markup}</{tag}>")
     raise nodes.SkipNode
-
-
-def mark_diagrams(app: Any, document: Any, name: str) -> None:
-    for block in list(document.findall(nodes.literal_block)):
-        if block.get("language") == "mermaid":
-            block.replace_self(
-                nodes.raw("", f'<pre class="mermaid">{html.escape(block.astext())}</pre>', format="html")
-            )
-
-
-def load_mermaid(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:
-    if '<pre class="mermaid">' in context.get("body", ""):
-        shutil.copy(MERMAID / "dist/mermaid.tiny.js", app.outdir / "_static")
-        shutil.copy(MERMAID / "LICENSE", app.outdir / "_static/LICENSE-Mermaid.txt")
-        app.add_js_file("mermaid.tiny.js")

@@ -16,7 +16,7 @@ from sphinx.util.docutils import docutils_namespace, patch_docutils
 from book import ROOT, api, downloads, sources
 from book.contents import Book
 
-EXTENSIONS = ["website", "folds", "links", "formulas", "terms", "slides", "additions"]
+EXTENSIONS = ["website", "folds", "links", "formulas", "diagrams", "terms", "slides", "additions"]
 SCRIPTS = ["unfold", "book", "board", "edits", "questions", "access"]
 SETTINGS = {
     "extensions": ["myst_nb", *(f"book.{it}" for it in EXTENSIONS)],
@@ -76,6 +76,7 @@ def setup(app: Any) -> dict[str, bool]:
     app.connect("builder-inited", lambda app: setattr(app.config, "pygments_dark_style", "github-dark"), priority=100)
     app.connect("doctree-read", keep_percentages_whole)
     app.connect("html-page-context", describe_page)
+    app.connect("html-page-context", share_projectors)
     app.connect("html-page-context", give_headings_a_level, priority=900)  # after the theme has made the sidebar
     return {"parallel_read_safe": True}
 
@@ -93,6 +94,13 @@ def describe_page(app: Any, name: str, template: str, context: dict[str, Any], d
         for page in part.pages:
             if page.name == name:
                 context.update(part=part, notebook=page, has_archive=bool(downloads.companions(page)))
+
+
+def share_projectors(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:
+    """Each moving picture brings the script for its kind, and a page needs that once."""
+    for script in set(re.findall('(?s)<script class="pillars-projector">.*?</script>', context.get("body", ""))):
+        before, _, after = context["body"].partition(script)
+        context["body"] = before + script + after.replace(script, "")
 
 
 def give_headings_a_level(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:

@@ -6,6 +6,7 @@ import http.server
 import itertools
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -13,6 +14,7 @@ import threading
 import unittest
 import zipfile
 from pathlib import Path
+from unittest import mock
 from urllib.parse import unquote, urlsplit
 
 import nbformat
@@ -331,6 +333,14 @@ class Lecturer(Reader):
         expect(page.locator("mjx-msqrt")).to_be_visible()
         expect(page.locator(".mermaid svg").get_by_text("server")).to_be_visible()
         self.assertGreater(page.get_by_alt_text("plot").evaluate("it => it.naturalWidth"), 0)
+
+    def test_a_page_loads_mermaid_only_if_the_build_had_no_browser(self):
+        self.assertFalse((self.site / "_static/mermaid.tiny.js").exists())
+        with mock.patch.dict(os.environ, PILLARS_BROWSER="no-such-browser"):
+            built = build("--no-guides", "--output", self.site / "plain", self.folder / "my notes")
+        self.addCleanup(shutil.rmtree, self.site / "plain")
+        self.assertEqual(built.returncode, 0, built.stderr)
+        expect(self.open("plain/notebooks/week-1.html").locator(".mermaid svg").get_by_text("server")).to_be_visible()
 
     def test_a_page_leads_to_its_slides_which_have_its_pictures_and_links(self):
         page = self.open("notebooks/week-1.html")

@@ -1,4 +1,4 @@
-"""Prints a page to PDF with Chromium or Chrome."""
+"""Loads a page or prints it to PDF, with Chromium or Chrome."""
 
 import os
 import shutil
@@ -31,6 +31,15 @@ def browser() -> str | None:
 
 def printed(page: bytes, files: dict[str, bytes], fragment: str = "") -> bytes | None:
     """The page as a tagged PDF, with these files beside it; none if there is no browser, or if it fails."""
+    return visited(page, files, fragment, prints=True)
+
+
+def loaded(page: bytes, files: dict[str, bytes]) -> str:
+    """The page after its scripts have run; empty if there is no browser, or if it fails."""
+    return (visited(page, files, "", prints=False) or b"").decode()
+
+
+def visited(page: bytes, files: dict[str, bytes], fragment: str, prints: bool) -> bytes | None:
     if not (program := browser()):
         return None
     # Ubuntu's Chromium has a /tmp of its own, and cannot read hidden folders.
@@ -39,12 +48,15 @@ def printed(page: bytes, files: dict[str, bytes], fragment: str = "") -> bytes |
         for file, content in {**files, "page.html": page}.items():
             Path(folder, file).write_bytes(content)
         result = Path(folder, "page.pdf")
-        command = [program, *OPTIONS, f"--user-data-dir={folder}/user", f"--print-to-pdf={result}"]
+        command = [program, *OPTIONS, f"--user-data-dir={folder}/user"]
+        command.append(f"--print-to-pdf={result}" if prints else "--dump-dom")
         if hasattr(os, "geteuid") and os.geteuid() == 0:
             command.append("--no-sandbox")  # root's browser does not start without
         command.append(f"{Path(folder, 'page.html').as_uri()}#{fragment}")
         try:
-            subprocess.run(command, capture_output=True, timeout=300, check=False)
+            ran = subprocess.run(command, capture_output=True, timeout=300, check=False)
         except subprocess.TimeoutExpired:
             return None
+        if not prints:
+            return ran.stdout
         return result.read_bytes() if result.is_file() else None
