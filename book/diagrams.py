@@ -40,7 +40,12 @@ def drawings(texts: list[str]) -> list[str]:
     files = {SCRIPT.name: SCRIPT.read_bytes(), "texts.js": f"const texts = {json.dumps(texts)};".encode()}
     page = loaded((ROOT / "book/templates/diagrams.html").read_bytes(), files)
     found = re.search('data-drawings="([^"]*)"', page)
-    return [f'<div class="mermaid">{svg}</div>' for svg in json.loads(unquote(found[1]))] if found else []
+    return [f'<div class="mermaid">{rounded(svg)}</div>' for svg in json.loads(unquote(found[1]))] if found else []
+
+
+def rounded(svg: str) -> str:
+    """Mermaid writes the points of a path with 15 decimal places, which are half of its bytes."""
+    return re.sub(r' d="[^"]*"', lambda path: re.sub(r"(\.\d\d)\d+", r"\1", path[0]), svg)
 
 
 def load_mermaid(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:

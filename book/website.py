@@ -76,7 +76,7 @@ def setup(app: Any) -> dict[str, bool]:
     app.connect("builder-inited", lambda app: setattr(app.config, "pygments_dark_style", "github-dark"), priority=100)
     app.connect("doctree-read", keep_percentages_whole)
     app.connect("html-page-context", describe_page)
-    app.connect("html-page-context", share_projectors)
+    app.connect("html-page-context", lighten)
     app.connect("html-page-context", give_headings_a_level, priority=900)  # after the theme has made the sidebar
     return {"parallel_read_safe": True}
 
@@ -96,9 +96,12 @@ def describe_page(app: Any, name: str, template: str, context: dict[str, Any], d
                 context.update(part=part, notebook=page, has_archive=bool(downloads.companions(page)))
 
 
-def share_projectors(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:
-    """Each moving picture brings the script for its kind, and a page needs that once."""
-    for script in set(re.findall('(?s)<script class="pillars-projector">.*?</script>', context.get("body", ""))):
+def lighten(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:
+    # Pygments puts each space of the code into an element of its own.
+    context["body"] = re.sub(r'<span class="w">(\s*)</span>', r"\1", context.get("body", ""))
+
+    # Each moving picture brings the script for its kind, and a page needs that once.
+    for script in set(re.findall('(?s)<script class="pillars-projector">.*?</script>', context["body"])):
         before, _, after = context["body"].partition(script)
         context["body"] = before + script + after.replace(script, "")
 
