@@ -97,8 +97,8 @@ def describe_page(app: Any, name: str, template: str, context: dict[str, Any], d
 
 
 def lighten(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:
-    # Pygments puts each space of the code into an element of its own.
-    context["body"] = re.sub(r'<span class="w">(\s*)</span>', r"\1", context.get("body", ""))
+    # Pygments puts each space and bracket of the code into an element of its own.
+    context["body"] = re.sub(r'<span class="[wp]">([^<]*)</span>', r"\1", context.get("body", ""))
 
     # Each moving picture brings the script for its kind, and a page needs that once.
     for script in set(re.findall('(?s)<script class="pillars-projector">.*?</script>', context["body"])):
