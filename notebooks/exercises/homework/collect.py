@@ -39,7 +39,8 @@ class Entry:
     def ticket(self) -> str:
         """Names the file in a decision, which thus holds for its copy in a later download too."""
         is_in_download = self.download and len(self.parts) > 3
-        return hashlib.sha256(ascii((self.parts[3 if is_in_download else 0 :], self.content)).encode()).hexdigest()[:8]
+        path = self.parts[3 if is_in_download else 0 :]
+        return hashlib.sha256(ascii((self.sender.account, path, self.content)).encode()).hexdigest()[:8]
 
     @property
     def is_work(self) -> bool:
@@ -57,7 +58,8 @@ class Entry:
     def replaces(self, other: "Entry") -> bool:
         if not self.sender.platform or self.sender.account != other.sender.account:
             return False
-        return self.sender.time > other.sender.time or self.download > other.download > 0
+        is_later_download = self.download > other.download > 0 and self.sender.serial >= other.sender.serial
+        return self.sender.time > other.sender.time or is_later_download
 
 
 class Collection:

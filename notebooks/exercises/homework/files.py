@@ -10,6 +10,7 @@ import zlib
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import zip_longest
 from pathlib import Path
 
 from . import Refusal
@@ -117,6 +118,12 @@ def files_in(folder: Path, above: tuple[str, ...] = ()) -> Iterator[File]:
             yield File(parts, trouble=f"it cannot be read ({error.strerror}): check its permissions")
 
 
+def is_copy(one: Path, other: Path) -> bool:
+    if one.is_dir() and other.is_dir():
+        return all(a == b for a, b in zip_longest(files_in(one), files_in(other)))
+    return filecmp.cmp(one, other, shallow=False)
+
+
 def keep_download(submitted: Path, given: Path) -> None:
     """Copies a file or a folder into the course. The downloads are numbered, and one that is there is left alone."""
     downloads = submitted / DOWNLOADS
@@ -129,7 +136,7 @@ def keep_download(submitted: Path, given: Path) -> None:
     if given.is_file() and is_archive(given.name) and not zipfile.is_zipfile(given):
         raise Refusal(f"{given} is damaged, or is no zip archive: download it again")
     earlier = [it for it in downloads.glob("*/*") if it.name == given.name or is_archive(it.name)]
-    if any(filecmp.cmp(given, it, shallow=False) for it in earlier):
+    if any(is_copy(given, it) for it in earlier):
         return
 
     unfinished = submitted.with_name(f".download.{os.getpid()}")

@@ -96,6 +96,9 @@ def rows_of(text: str, delimiter: str) -> list[Row]:
 def columns_of(row: list[str]) -> dict[str, int]:
     words = [slug(cell).replace("-", "") for cell in row]
     found = {kind: [it for it in known.split() if it in words] for kind, known in HEADINGS.items()}
+    # Beside a surname, "Name" is the first name.
+    if "name" in words and {"lastname", "surname", "familyname"} & set(words):
+        found["first"].append("name")
     return {kind: words.index(headings[0]) for kind, headings in found.items() if headings}
 
 

@@ -7,7 +7,7 @@ from .identity import People, handles, keys, plain_key, words
 from .roster import slug
 
 PLATFORMS = {
-    "Canvas": r"(?P<name>[^\s_]*)_(?:LATE_|late_)?(?P<key>\d+)_\d+_(?!attempt_\d|assignsubmission_)",
+    "Canvas": r"(?P<name>[^\s_]*)_(?:LATE_|late_)?(?P<key>\d+)_(?P<serial>\d+)_(?!attempt_\d|assignsubmission_)",
     # Moodle's number is that of a participant in one assignment, and so is no key.
     "Moodle": r"(?P<name>.+?)_(?P<number>\d+)_assignsubmission_",
     "Blackboard": r".*?_(?P<key>.+?)_attempt_(?P<time>\d{4}(?:-\d\d){5})",
@@ -21,6 +21,7 @@ class Sender:
     account: str = ""  # what the path calls the student, if it names one
     platform: str = ""
     time: str = ""
+    serial: int = 0  # Canvas numbers the files as they are uploaded
 
 
 def is_empty_receipt(name: str, data: bytes) -> bool:
@@ -68,16 +69,25 @@ class Senders:
         # If the list is not from Canvas, the number may be another student's by chance.
         keyed = self.with_key(match["key"])
         both = tuple(it for it in keyed if it in named)
-        return Sender(both or keyed + named, f"{match['name']} {match['key']}", platform)
+        return Sender(both or keyed + named, f"{match['name']} {match['key']}", platform, serial=int(match["serial"]))
 
     def of(self, parts: tuple[str, ...]) -> Sender:
         """The first part that names somebody counts, because students choose the later ones."""
         if len(parts) > 1 and parts[0] in self.people:
             return Sender((parts[0],), parts[0])
+
+        doubtful = []
         for part in parts:
             matches = [(name, match) for name, it in PLATFORMS.items() if (match := re.match(it, part[:300]))]
-            if matches:
-                return self.on_platform(*min(matches, key=lambda it: it[1].end()))
+            for platform, match in sorted(matches, key=lambda it: it[1].end()):
+                sender = self.on_platform(platform, match)
+                # A course or an assignment such as DS_2026_1_A has the form of Canvas's names too.
+                if platform != "Canvas" or self.with_name(match["name"]):
+                    return sender
+                doubtful.append(sender)
+        if doubtful:
+            return next((it for it in doubtful if it.students), doubtful[-1])
+
         for part in parts:
             stem = re.sub(r"\.(zip|ipynb)$", "", part)
             if students := (stem,) if stem in self.people else self.with_key(stem) or self.with_name(stem):

@@ -4,6 +4,7 @@ import json
 import re
 from collections.abc import Iterator
 from copy import deepcopy
+from itertools import pairwise
 from typing import Any
 
 from nbformat import NotebookNode, ValidationError, from_dict
@@ -13,6 +14,8 @@ from .notebook import UNANSWERED, defined_in, name_of, notebook_of, role_of, var
 
 OWNER = re.compile(r"This notebook was made for `([^`\n]{1,100})`")
 ELSEWHERE = "This cell was left empty. The answer may be in a cell that the student has added."
+# Six words in a row, which Rust has only in comments and strings.
+SENTENCE = re.compile(r"\b(?:[^\W\d_]+ ){5}[^\W\d_]")
 # Far more than the configuration lets nbgrader run.
 MOST_CELLS, LONGEST_CELL = 2000, 500_000
 
@@ -79,20 +82,32 @@ def is_blank(cell: NotebookNode) -> bool:
 
 def is_prose(cell: NotebookNode) -> bool:
     """Also sentences in a code cell, which is the kind that Jupyter adds."""
+    if SENTENCE.search(cell.source):
+        return True
     is_code = cell.cell_type == "code" and re.search(r"(?m)[;{}] *$|\w!?\(", re.sub("//.*", "", cell.source))
     return not is_blank(cell) and not is_code and (cell.cell_type != "code" or len(cell.source.split()) > 3)
+
+
+def typed_into(cell: NotebookNode, question: NotebookNode, is_written: bool) -> str:
+    """What a student has appended to a question or, if it asks for a written answer, has put anywhere in it."""
+    if cell.source.startswith(question.source):
+        return str(cell.source.removeprefix(question.source))
+    # Another student's version of the question differs in a few numbers.
+    new_words = set(cell.source.split()) - set(question.source.split())
+    return str(cell.source) if is_written and len(new_words) > 3 else ""
 
 
 def added_prose(cells: list[NotebookNode], handout: NotebookNode) -> Iterator[str]:
     """Changes an empty written answer if there is other prose, so that nbgrader has it read."""
     own, given = {it.id: it for it in handout.cells}, {it.source for it in handout.cells}
     added = [it for it in cells if name_of(it) not in own and it.source not in given and is_prose(it)]
-    # Grading restores the questions, and with them would go an answer that was typed below one.
+    # Grading restores the questions, and with them would go an answer that was typed into one.
+    asking = {it.id for it, below in pairwise(handout.cells) if below.source == UNANSWERED}
     for cell in list(cells):
         question = own.get(name_of(cell))
         is_question = question is not None and question.cell_type == "markdown" and role_of(question).get("locked")
-        if question and is_question and cell.source.startswith(question.source) and cell.source.strip() not in given:
-            added.append(cell_of({"cell_type": "markdown", "source": cell.source.removeprefix(question.source)}))
+        if question and is_question and (typed := typed_into(cell, question, question.id in asking)).strip():
+            added.append(cell_of({"cell_type": "markdown", "source": typed}))
             cells.insert(cells.index(cell) + 1, added[-1])
 
     for written in (it for it in handout.cells if it.source == UNANSWERED):
@@ -125,10 +140,11 @@ def has_unread_value(cells: list[NotebookNode], starter: NotebookNode, variable:
     return any(at >= end and names[at] for at in filled) or bool(filled and not is_answered)
 
 
-def has_unread_code(cells: list[NotebookNode], starter: NotebookNode) -> bool:
-    """What is read is the last copy of the answer's cell."""
+def has_unread_code(cells: list[NotebookNode], starter: NotebookNode, handout: NotebookNode) -> bool:
+    """What is read is the last copy of the answer's cell. Some editors let a student change a read-only cell."""
     *copies, read = (it.source for it in cells if name_of(it) == starter.id)
-    added = [it for it in cells if not name_of(it) and it.cell_type == "code" and "impl " in it.source]
+    given = {read, *(it.source for it in handout.cells)}
+    added = [it for it in cells if it.source not in given and it.cell_type == "code" and "impl " in it.source]
     return bool(set(copies) - {starter.source, read} or (added and "fn " not in read))
 
 
@@ -138,7 +154,7 @@ def misplaced_code(cells: list[NotebookNode], handout: NotebookNode) -> Iterator
         if starter.id not in map(name_of, cells):
             yield f"{starter.id}: the answer's cell was deleted: check in the feedback what was read"
         elif any(has_unread_value(cells, starter, it) for it in variables) or (
-            not variables and has_unread_code(cells, starter)
+            not variables and has_unread_code(cells, starter, handout)
         ):
             yield f"{starter.id}: another cell may have an answer that was not read: check it in the Formgrader"
 

@@ -40,7 +40,14 @@ class Sheet:
         at_line = {line: folders[it] for line, it in table.students}
         rows = [(at_line.get(line, ""), row) for line, row in table.rows.items()]
         self.rows = self.rows + [it for it in rows if it[0]] if self.rows and is_partial else rows
+        fresh = [it for it in table.headings if it not in self.headings]
         self.headings, self.delimiter = table.headings, table.delimiter
+
+        # An assignment keeps its number when its title or its points change.
+        numbered = {found[1]: it for it in fresh if (found := ASSIGNMENT.fullmatch(it))}
+        for name, heading in self.columns.items():
+            if heading not in self.headings and (found := ASSIGNMENT.fullmatch(heading)):
+                self.columns[name] = numbered.get(found[1], heading)
 
     def fitting(self, title: str) -> list[str]:
         free = [it for at, it in enumerate(self.headings) if at not in columns_of(self.headings).values()]
@@ -96,6 +103,9 @@ def write_upload(course: Course, most: dict[str, float], points: dict[tuple[str,
         for student, row in rows:
             if student:
                 row[at] = sheet.number(points.get((name, student)))
+                if heading == "Grade":  # of Moodle's grading worksheet
+                    fields = dict(zip(map(slug, headings), row, strict=True))
+                    scales.update(re.findall(r"\d+(?:[.,]\d+)?", fields.get("maximum-grade", "")))
             elif is_canvas(headings) and slug(row[0]) == "points-possible":
                 row[at] = row[at] or sheet.number(most[name])
                 scales.update(re.findall(r"\d+(?:[.,]\d+)?", row[at]))

@@ -172,6 +172,7 @@ class Marks(unittest.TestCase):
             (good, "BACD", "", 0, "C would read 1"),
             (good, "ABC", "", 0, "lacks D"),
             (good, "ABCDD", "", 0, "more than once"),
+            (good, "A, B, C and after that D", "", 0, "none of the operations"),
             (good, "", "AC", 0, "not the write of 2"),
             (good, "", "ABC", 0, "proves nothing"),
             (bad, "-", "{C, A, B}", 2, "is minimal"),

@@ -17,6 +17,7 @@ from homework.collect import Collection
 from homework.notebook import render
 from homework.report import Report
 from homework.sets import SETS
+from homework.sets.mistakes import PROGRAM
 from homework.submission import ELSEWHERE, cells_in, prepared
 
 pytestmark = pytest.mark.run
@@ -74,6 +75,11 @@ def offered(report: Report, option: str) -> list[str]:
         ("week/Roy Zoe_8_assignsubmission_file_mine.ipynb", "31"),
         ("Week_1_m_kim_attempt_2026-01-02-03-04-05_hw.ipynb", "32"),
         ("hw_31_00903_attempt_2026-01-02-03-04-05_hw.ipynb", "33"),
+        ("DS_2026_1_mkim2_attempt_2026-01-02-03-04-05_hw.ipynb", "33"),
+        ("gradebook_202610_4711_Week1/Week 1_mkim2_attempt_2026-01-02-03-04-05_hw.ipynb", "33"),
+        ("DS_2026_27_A-Week 1-88/Zoé Roy_8_assignsubmission_file/hw_32_1_final.ipynb", "31"),
+        ("week_31_2026_all/kimmin_33_555_hw.ipynb", "33"),
+        ("week_1_2026_all/nickname_33_555_work/hw_1_2_final.ipynb", "33"),
     ],
 )
 def test_a_file_finds_its_student(course, path, student, is_packed):
@@ -124,6 +130,28 @@ def test_a_later_download_or_attempt_replaces_an_earlier_one(course):
     assert (found, report.held, str(report).count("replaced")) == ({"31": "final", "33": "2"}, set(), 2)
 
 
+def test_an_unpacked_download_that_is_named_again_stays_the_earlier_one(course):
+    for folder, text, counts in [("a", "1", "1"), ("b", "2", "2"), ("a", "1", "2"), ("a", "3", "3")]:
+        (course.folder / folder).mkdir(exist_ok=True)
+        (course.folder / folder / "Zoé Roy_8_assignsubmission_file_a.ipynb").write_bytes(work("31", text))
+        files.keep_download(course.folder / "submitted", course.folder / folder)
+        assert collected(course, {})[0] == {"31": counts}
+
+
+@pytest.mark.parametrize(("number", "is_held"), [(99, True), (101, False)])
+def test_canvas_downloads_in_the_wrong_order_hold_the_grade(course, number, is_held):
+    given = {"_downloads/1/a/royzoe_31_100_a.ipynb": work("31", "a")}
+    given[f"_downloads/2/b/royzoe_31_{number}_a.ipynb"] = work("31", "b")
+    assert bool(collected(course, given)[1].held) == is_held
+
+
+@pytest.mark.parametrize(("option", "graded"), [("count", ["31", "32"]), ("ignore", ["31"])])
+def test_a_decision_about_a_copy_leaves_the_original_alone(course, option, graded):
+    report = collected(course, {"_downloads/1/31/a.ipynb": work("31"), "_downloads/2/32/a.ipynb": work("31")})[1]
+    collected(course, {}, **{option: offered(report, "count")[:1]})
+    assert list(collected(course, {})[0]) == graded
+
+
 def test_every_other_file_is_named_until_it_is_set_aside(course):
     given = {"32/essay.pdf": b"%PDF", "doejo_77_1_a.ipynb": work("31"), "torn.zip": b"PK", "all.7z": b"7z"}
     given |= {"other.ipynb": b'{"cells": [{"cell_type": "code", "source": "1"}]}', "deep.ipynb": b"[" * 9000}
@@ -172,6 +200,27 @@ def test_prose_beside_an_empty_answer_is_to_be_read(kind):
     staged, (remark,) = inspected(notebook)
     assert prose in remark and prose in [it.source for it in staged.cells]
     assert cell(staged, "defend").source == ELSEWHERE
+
+
+@pytest.mark.parametrize("form", ["{} See 4(b).", "/* {} So P(loss) = 0. */", "// {}\nlet quorum = 3;"])
+def test_prose_with_formulas_or_code_is_to_be_read(form):
+    notebook = render(TASK, "31")
+    notebook.cells.append(new_code_cell(form.format("Any two majorities have an acceptor in common.")))
+    assert cell(inspected(notebook)[0], "defend").source == ELSEWHERE
+
+
+def test_an_answer_between_the_questions_is_kept():
+    notebook, prose = render(TASK, "31"), "Two majorities always overlap."
+    question = cell(notebook, "defend-text")
+    question.source = question.source.replace("? ", f"?\n{prose}\n", 1)
+    staged, (remark,) = inspected(notebook)
+    assert "added prose" in remark and any(prose in it.source for it in staged.cells if not it.metadata)
+
+
+def test_a_repair_in_the_read_only_program_is_named():
+    notebook = render(TASK, "31")
+    cell(notebook, "program").source = PROGRAM
+    assert [it.split(":")[0] for it in inspected(notebook)[1]] == ["repair"]
 
 
 @pytest.mark.parametrize(("code", "part"), [('let schedule = "a";', "expose"), (TASK.mistake.repair(), "repair")])

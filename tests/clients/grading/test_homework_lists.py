@@ -42,6 +42,12 @@ def keys(course: Course) -> dict[str, str]:
     return {name: it.key for name, it in course.students().items()}
 
 
+def choose(course: Course, title: str) -> None:
+    sheet = Sheet.of(course)
+    sheet.choose("hw-cap", title)
+    sheet.save(course)
+
+
 def uploaded(course: Course, points: dict[str, float], report: Report | None = None) -> list[str]:
     write_upload(course, {"hw-cap": 12}, {("hw-cap", name): it for name, it in points.items()}, report or Report())
     return (course.folder / "upload.csv").read_text("utf-8-sig").splitlines()
@@ -55,6 +61,7 @@ def uploaded(course: Course, points: dict[str, float], report: Report | None = N
         (BLACKBOARD.replace(",", "\t"), {"m_kim": "Min Kim", "mkim2": "Min Kim"}),
         ("Prénom;Nom de famille;Numéro d’identification;Adresse de courriel\nZoé;Roy;07;z@x.fr", {"07": "Zoé Roy"}),
         ("Identifier,Full name,Email address,Grade\nParticipant 4,Zoé Roy,z@x.fr,", {"z@x.fr": "Zoé Roy"}),
+        ("Name,Surname,ID\nZoé,Roy,7", {"7": "Zoé Roy"}),
         ("Name,Username,Student ID\nZoé,zroy,7\nMin,mkim,", {"7": "Zoé", "mkim": "Min"}),
     ],
 )
@@ -110,9 +117,7 @@ def test_a_doubtful_match_is_asked_about_once(tmp_path, first, second, key, answ
 
 def test_grades_fill_a_column_and_overwrite_no_other_assignment(tmp_path):
     course = enrol(tmp_path, CANVAS)
-    sheet = Sheet.of(course)
-    sheet.choose("hw-cap", "week 1")
-    sheet.save(course)
+    choose(course, "week 1")
     assert uploaded(course, {"31": 8.5, "33": 0})[:6] == [
         "Student,ID,SIS User ID,SIS Login ID,Section,Week 1 (71)",
         ",,,,,Manual Posting",
@@ -127,6 +132,23 @@ def test_a_column_on_another_scale_is_named(tmp_path):
     report = Report()
     assert uploaded(enrol(tmp_path, BLACKBOARD), {"m-kim": 9}, report)[1:3] == ["Kim,Min,m_kim,,9", "Kim,Min,mkim2,,"]
     assert "out of 100" in str(report)
+
+
+def test_the_scale_of_moodles_worksheet_is_named(tmp_path):
+    course, report = enrol(tmp_path, "Full name,Email address,Grade,Maximum grade\nZoé,z@x.fr,,100.00"), Report()
+    choose(course, "Grade")
+    assert uploaded(course, {"zoe": 9}, report)[1] == "Zoé,z@x.fr,9,100.00"
+    assert "out of 100" in str(report)
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [("Week 1 (71)", "CAP (71)"), ("Week 1 [Total Pts: 100 Score] |88", "Week 1 [Total Pts: 12 Score] |88")],
+)
+def test_a_chosen_column_is_kept_when_its_heading_changes(tmp_path, before, after):
+    choose(enrol(tmp_path, f"Name,ID,{before}\nZoé,7,"), "Week 1")
+    course = enrol(tmp_path, f"Name,ID,Quiz (171),{after}\nZoé,7,,")
+    assert uploaded(course, {"7": 9}) == [f"Name,ID,{after}", "Zoé,7,9"]
 
 
 def test_latecomers_get_rows_and_names_stay_text(tmp_path):

@@ -20,6 +20,7 @@ def letters(answers: Answers, name: str, known: list[str]) -> list[str]:
     for letter in given:
         if letter not in known:
             raise Unreadable(f"`{name}` has {letter!r}, which is none of the operations in this part.")
+    for letter in given:
         if given.count(letter) > 1:
             raise Wrong(f"`{name}` has {letter} more than once.")
     return given
