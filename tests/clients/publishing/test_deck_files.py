@@ -83,6 +83,13 @@ def test_a_number_is_scaled_and_rounded(talk):
         (slide("41 % wait", "cell: run"), "says 41"),
         ("Words\n" + slide("A"), "line 1: this text is on no slide"),
         ("## A\n```slide\n## B", "line 2: end this block"),
+        (slide("A", text="```rust\nrun();") + slide("B"), "line 4: end this block"),
+        (slide("A", text="<!-- later") + slide("B", text="<!-- done -->"), "line 4: end this block"),
+        (slide("A", text="##B"), "put a space"),
+        (slide("A") + "## B\n```slid\ncell: run\n```", "begin their block with ```slide"),
+        (slide("A", "cell: run", text="### B\n```slide\nat: rush\n```"), "two blocks"),
+        (slide("{share: #}", "cell: run"), "double braces"),
+        (slide(r"$\frac{{share: #}}{n}$", "cell: run"), "third pair"),
     ],
 )
 def test_a_mistake_gets_one_sentence_with_its_line(talk, text, words):
@@ -149,6 +156,89 @@ def test_private_notes_are_only_in_the_private_deck(talk):
     public, private = (str(talk.deck(has_secrets=it).slides) for it in (False, True))
     assert ("Open." in public, public.count("exam"), private.count("exam")) == (True, 0, 3)
     assert "exam" not in str([it.cells for it in talk.deck(has_secrets=True).slides])
+
+
+@pytest.mark.parametrize(
+    "marker",
+    [
+        "### Privat notes",
+        "## Private ntoes",
+        "### Notes (private)",
+        "### Private speaker notes",
+        "### Private notes for Monday",
+        "**Private notes**",
+        "Private: the exam",
+    ],
+)
+def test_a_misspelt_marker_fails_and_publishes_nothing(talk, marker):
+    assert "exam" not in str(talk.deck(slide("A", "cell: run", text=f"### Notes\n{marker}\nThe exam.")).slides)
+    assert "write `### Private notes`" in talk.failures()
+
+
+@pytest.mark.parametrize("text", ["### Private notes\n#### Note\nThe exam.", "Words <!-- on\nthe exam -->"])
+def test_a_subheading_or_a_line_break_reveals_nothing(talk, text):
+    assert "exam" not in str(talk.deck(slide("A", "cell: run", text=text)).slides)
+    assert talk.titles() == ["A"]
+
+
+@pytest.mark.parametrize(("tags", "start"), [(["privat"], ""), (["private-note"], ""), ([], "### Private notes\n")])
+def test_a_cell_that_is_meant_to_be_private_is(talk, tags, start):
+    talk.notebook.cells.append(new_markdown_cell(f"{start}The exam.", metadata={"tags": tags}))
+    assert ["exam" in str(talk.deck(has_secrets=it).slides) for it in (False, True)] == [False, True]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Private keys sign.\nPrivate nodes vote, and the key stays\nprivate.\n#### Privacy",
+        "```yaml\n---\nfrom: a\nprivate: true\n```",
+        "````markdown\n```rust\n## Code\n```\n````",
+        r"$\frac{{a}}{b^{\#}}$, `{:#?}` and `<!--`",
+        '```rust\nprintln!("{{{:#?}}}", set);\n```',
+    ],
+)
+def test_text_that_only_resembles_a_directive_is_shown(talk, text):
+    [written] = talk.deck(slide("A", "cell: run", text=text)).script.slides
+    assert (written.content.texts, talk.failures()) == ([text], "")
+
+
+def test_rules_between_slides_change_nothing(talk):
+    slides = ["# Part\n", slide("A", "cell: run"), slide("B", text="Words."), slide("C")]
+    plain, ruled = ([it.content for it in talk.deck(rule.join(slides)).script.slides] for rule in ("", "---\n"))
+    assert plain == ruled and len(plain) == 3
+
+
+def test_a_heading_on_a_slide_stays_below_its_title(talk):
+    deck = talk.deck(slide("A", "cell: rush") + slide("B", text="### Proof"))
+    assert [it.cells[0].source.splitlines()[0] for it in deck.slides if it.line] == ["#### Rush", "#### Proof"]
+
+
+def test_a_cell_with_nothing_to_show_fails(talk):
+    talk.text.write_text(slide("A", "cell: run"))
+    talk.notebook.cells[1].update(outputs=[], metadata={"tags": ["hide-input"]})
+    assert "neither open code nor a result" in talk.failures()
+
+
+def test_a_merge_conflict_in_the_confirmation_confirms_nothing(talk):
+    talk.text.write_text(slide("A", "cell: run"))
+    sound = confirm(talk.file, talk.notebook).read_text()
+    talk.text.write_text(sound.replace("-->", "<<<<<<< HEAD\n=======\n>>>>>>> theirs\n-->"))
+    assert "may be outdated" in talk.failures()
+    assert confirm(talk.file, talk.notebook).read_text() == sound
+
+
+@pytest.mark.parametrize("command", [write_text, confirm])
+@pytest.mark.parametrize("is_copy", [False, True])
+def test_a_renamed_notebook_keeps_its_own_deck(talk, command, is_copy):
+    if is_copy:
+        talk.of_chapter("06-cap")
+    else:
+        talk.text.write_text(slide("A", "cell: run"))
+    nbformat.write(talk.notebook, talk.file)
+    command(talk.file, talk.notebook)
+
+    script = script_of(talk.file.rename(talk.file.with_stem("renamed")))
+    assert (script.beside.deck, script.mistakes, script.outdated) == (talk.text, [], [])
 
 
 def test_slides_move_from_the_metadata_into_a_file(talk):

@@ -8,8 +8,9 @@ import nbformat
 
 from .cells import headings, results, slide_type
 from .confirmation import with_confirmation
+from .edits import edits_file, saved
 from .mistake import Mistake
-from .script import DECK, Beside, Script, deck_file, text_in
+from .script import DECK, Beside, Script, deck_file, originals_of, text_in
 from .text import as_text, entries_in
 from .titles import title_of
 
@@ -32,12 +33,24 @@ def sound_script(file: Path, notebook: Any) -> Script:
     return script
 
 
+def name_own_deck(file: Path, notebook: Any) -> None:
+    """By this name, the notebook finds its deck and the outputs of its edits after it has been renamed."""
+    if notebook.metadata.get(DECK) == file.stem:
+        return
+    for original in originals_of(file, notebook):
+        if saved(original, notebook) and not saved(file, notebook):
+            replace(edits_file(file), text_in(edits_file(original)))
+    notebook.metadata[DECK] = file.stem
+    replace(file, nbformat.writes(notebook) + "\n")
+
+
 def confirm(file: Path, notebook: Any) -> Path:
     script = sound_script(file, notebook)
     if not script.beside.deck:
         raise Mistake(f"there is no deck {deck_file(file)} to confirm: `pillars slides --text` writes it")
     # A copy of a notebook gets a deck of its own, and leaves that of its original alone.
     replace(deck_file(file), with_confirmation(text_in(script.beside.deck), script.fingerprints))
+    name_own_deck(file, notebook)
     return deck_file(file)
 
 
@@ -47,10 +60,12 @@ def write_text(file: Path, notebook: Any) -> Path:
     if target.exists():
         if original != target:
             raise Mistake(f"{target} exists, but is not this notebook's deck: move it away")
+        name_own_deck(file, notebook)
         return target
 
     if original and original.is_file():
         replace(target, text_in(original))
+        name_own_deck(file, notebook)
         return target
     if notebook.nbformat_minor < 5:
         raise Mistake("its cells have no ids, by which slides name them: save it with JupyterLab 4")

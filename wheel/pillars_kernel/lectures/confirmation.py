@@ -4,7 +4,7 @@ import hashlib
 import re
 import textwrap
 
-COMMENT = re.compile(r"<!-- Confirmed by [^\n]*\n([0-9a-f\s]*)-->\s*")
+COMMENT = re.compile(r"(?s)<!--\s*Confirmed by `pillars[^:]*:(.*?)-->\s*")
 
 
 def fingerprint(name: str, content: str) -> str:
@@ -13,6 +13,9 @@ def fingerprint(name: str, content: str) -> str:
 
 def confirmed(text: str) -> set[str] | None:
     comment = COMMENT.search(text)
+    # Nobody has read the result of a merge that has left a conflict here.
+    if comment and "=======" in comment[1]:
+        return set()
     return set(comment[1].split()) if comment else None
 
 

@@ -1,5 +1,6 @@
 """Deals the cells of a notebook out to slides, by their slide types."""
 
+import re
 from typing import Any
 
 from nbformat import from_dict
@@ -89,6 +90,9 @@ class Deck:
         for written in self.written_at(cell):
             entry, content = written.entry, written.content
             slide = Slide(content.title, cells_of(written), [], entry.opens_column, content.view, line=entry.line)
+            if entry.line and slide.cells and slide.cells[0].cell_type == "markdown":
+                # In deck.js, a higher heading would replace the title.
+                slide.cells[0].source = re.sub(r"\A\s*#{1,3} ", "#### ", slide.cells[0].source)
             # The text above a code cell introduces it.
             prose = cell if cell.cell_type == "markdown" else None if self.waiting else before
             if prose and prose.cell_type == "markdown":

@@ -11,10 +11,14 @@ def hash_of_code(cells: list[Any]) -> str:
     return hashlib.sha256("\0".join(cell.source for cell in cells if cell.cell_type == "code").encode()).hexdigest()
 
 
+def edits_file(notebook: Path) -> Path:
+    return notebook.parent / "broken" / f"{notebook.stem}.json"
+
+
 def saved(file: Path, notebook: Any) -> list[Any]:
     """A record for each edit of the notebook in this file, unless its code has changed since."""
     try:
-        record = json.loads((file.parent / "broken" / f"{file.stem}.json").read_text("utf-8"))
+        record = json.loads(edits_file(file).read_text("utf-8"))
         return list(record["edits"]) if record["code"] == hash_of_code(notebook.cells) else []
     except (OSError, ValueError, KeyError, TypeError):
         return []

@@ -10,7 +10,8 @@ from .mistake import Mistake
 NUMBER = r"\d+(?:,\d{3}(?!\d))*(?:\.\d+)?"
 MEASURED = rf"(?<![\d.])(?<!\d,)[-−]?{NUMBER}(?:e[-+]?\d+)?(?![.,]?\d)"
 OPTION = r"\s*;\s*(in [\w-]+|percent|round -?\d)\s*"
-PLACEHOLDER = re.compile(rf"\{{\{{([^{{}}#]*)#([^{{}}#]*?)((?:{OPTION})*)\}}\}}")
+# Not Rust's `{:#?}` between braces.
+PLACEHOLDER = re.compile(rf"\{{\{{([^{{}}#]*)#(?!\?\}})([^{{}}#]*?)((?:{OPTION})*)\}}\}}")
 
 
 def filled(text: str, printed: Callable[[str | None], str]) -> str:
@@ -36,8 +37,13 @@ def filled(text: str, printed: Callable[[str | None], str]) -> str:
 
 def refuse_unfilled(text: str) -> None:
     prose = re.sub(r"(?s)(`+|\$\$?).*?\1", "", PLACEHOLDER.sub("", text))
-    if unfilled := re.search(r"\{\{[^}\n]*\}*", prose):
+    if unfilled := re.search(r"\{\{[^}\n]*\}*|\{[^{}\n]* #[^{}\n]*\}+", prose):
         raise Mistake(f"{unfilled[0]} needs one # between double braces; write it like {{{{mean wait: #}}}}")
+
+    # Without braces of its own, TeX takes only the first digit as the argument.
+    for formula in re.findall(r"\$[^$]+\$", text):
+        if bare := re.search(rf"(?:[_^]|frac(?:\{{+[^{{}}]*\}}+)?|\\sqrt)({PLACEHOLDER.pattern})", formula):
+            raise Mistake(f"{bare[1]} is an argument in a formula; put a third pair of braces around it")
 
 
 def converted(number: str, options: dict[str, str]) -> str:

@@ -25,6 +25,12 @@ def deck_file(notebook: Path) -> Path:
     return notebook.parent / "slides" / f"{notebook.stem}.md"
 
 
+def originals_of(file: Path, notebook: Any) -> list[Path]:
+    """Where the notebook may have been before it was copied or renamed."""
+    name = notebook.metadata.get(DECK)
+    return [folder / f"{name}.ipynb" for folder in (file.parent, *CHAPTERS) if name]
+
+
 def text_in(file: Path) -> str:
     content = file.read_bytes()
     try:
@@ -46,7 +52,7 @@ class Beside:
     @staticmethod
     def of(file: Path, notebook: Any) -> "Beside":
         name = notebook.metadata.get(DECK)
-        originals = [folder / f"{name}.ipynb" for folder in (file.parent, *CHAPTERS) if name]
+        originals = originals_of(file, notebook)
         decks = [deck_file(it) for it in (file, *originals)]
         deck = next((it for it in decks if it.is_file()), decks[1] if name else None)
         records: list[Any] = next(filter(None, (saved(it, notebook) for it in (file, *originals))), [])

@@ -1,14 +1,18 @@
 """A deck as Markdown: a heading for each slide, its settings in a fenced block, and then its text."""
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from .cells import FENCE, HEADING
+from .cells import FENCE, HEADING, says_private
 from .mistake import Mistake
 
 SETTINGS = ("at", "cell", "edit", "from", "to", "mark", "quote", "output", "set", "step", "crop", "choices", "given")
 NOTES = re.compile(r"(?i)#+ *(?:(private)(?: notes?)?|notes?)[.:]?")
+CODE_OR_COMMENT = re.compile(r"(?s)(`[^`\n]*`)|<!--.*?-->")
+# Other programs want this between slides.
+RULE = re.compile(r"(?m)^-{3,}\s*\Z")
 
 
 @dataclass
@@ -67,24 +71,46 @@ def blocks_of(text: str, file: str) -> list[tuple[int, str]]:
     blocks: list[tuple[int, str]] = []
     lines = enumerate(text.splitlines(), 1)
     for number, line in lines:
-        fence, block = FENCE.match(line), [line]
-        try:
-            while fence and (len(block) == 1 or not re.fullmatch(rf"\s*{fence[1]}+\s*", block[-1])):
-                block.append(next(lines)[1])
-            while line.lstrip().startswith("<!--") and "-->" not in block[-1]:
-                block.append(next(lines)[1])
-        except StopIteration:
-            raise Mistake(f"{file}, line {number}: end this block with {fence[1] if fence else '-->'}") from None
-        whole = "\n".join(block)
-        blocks.append((number, whole if fence else re.sub("(?s)<!--.*?-->", "", whole)))
+        rest, place = (text for _, text in lines), f"{file}, line {number}"
+        if fence := FENCE.match(line):
+            blocks.append((number, fenced(line, fence[1], rest, place)))
+        else:
+            blocks.append((number, uncommented(line, rest, place)))
     return blocks
+
+
+def fenced(block: str, fence: str, rest: Iterator[str], place: str) -> str:
+    for line in rest:
+        block += f"\n{line}"
+        if re.fullmatch(rf"\s*{fence}+\s*", line):
+            return block
+        # Otherwise the end of the next block would pass for that of this one.
+        if re.fullmatch(rf"\s*{fence} *\w+\s*", line):
+            break
+    raise Mistake(f"{place}: end this block with {fence}")
+
+
+def uncommented(text: str, rest: Iterator[str], place: str) -> str:
+    while "<!--" in CODE_OR_COMMENT.sub("", text):
+        line = next(rest, None)
+        if line is None or "<!--" in line.partition("-->")[0]:
+            raise Mistake(f"{place}: end this block with -->")
+        text += f"\n{line}"
+    return CODE_OR_COMMENT.sub(r"\1", text)
+
+
+def resembles_private_marker(block: str) -> bool:
+    """A list, a table, code and the last word of a sentence do not."""
+    label = re.match(r"[#>\s]*(?:[*_(\[]+(?=\w))?(\w[^:*]*)", block)
+    return bool(label and says_private(label[1]) and not re.fullmatch(r"\s*[a-z]+[.,]\s*", block))
 
 
 def entries_in(text: str, file: str) -> list[Entry]:
     slides: list[tuple[Entry, list[str]]] = []
     opens_column = True
     for number, block in blocks_of(text, file):
-        heading = None if NOTES.fullmatch(block.strip()) else HEADING.fullmatch(block.strip())
+        is_marker = NOTES.fullmatch(block.strip()) or resembles_private_marker(block)
+        heading = None if is_marker else HEADING.fullmatch(block.strip())
         if heading and heading[1] == "#":
             opens_column = True
         elif heading and heading[1] == "##":
@@ -93,7 +119,7 @@ def entries_in(text: str, file: str) -> list[Entry]:
             opens_column = False
         elif not opens_column:
             slides[-1][1].append(block)
-        elif block.strip():
+        elif block.strip() and not RULE.match(block):
             raise Mistake(f"{file}, line {number}: this text is on no slide; put `## A statement` above it")
 
     for entry, blocks in slides:
@@ -103,18 +129,30 @@ def entries_in(text: str, file: str) -> list[Entry]:
 
 def add_body(entry: Entry, blocks: list[str]) -> None:
     parts, part = {"text": "", "notes": "", "private": ""}, "text"
+    has_settings = False
     for block in blocks:
-        if notes := NOTES.fullmatch(block.strip()):
+        is_private_subheading = part == "private" and block.lstrip().startswith("####")
+        if (notes := NOTES.fullmatch(block.strip())) and not is_private_subheading:
             part = "private" if notes[1] else "notes"
+        elif part != "private" and resembles_private_marker(block):
+            entry.mistakes.append(f"`{block.strip()}` would be public; write `### Private notes`, or use other words")
         elif re.match(r"(?i)\s*(`{3,}|~{3,}) *slides?\s*\n", block):
+            if has_settings:
+                entry.mistakes.append("it has two blocks of settings; join them, or put `## A statement` between them")
+            has_settings = True
             for line in filter(str.strip, block.splitlines()[1:-1]):
                 try:
                     entry.add_setting(line.strip())
                 except Mistake as mistake:
                     entry.mistakes.append(str(mistake))
+        elif not has_settings and re.match(r"(?i)(`{3,}|~{3,}).*\n(\w+:.*\n)*(cell|at|edit): *[\w -]+\n", block):
+            entry.mistakes.append("its settings would be shown as code; begin their block with ```slide")
+        elif re.match(r"##[^# ]", block):
+            entry.mistakes.append(f"`{block}` begins no slide; put a space after ##")
         else:
             parts[part] += f"{block}\n"
 
+    parts = {name: RULE.sub("", text) for name, text in parts.items()}
     entry.notes, entry.private_notes = parts["notes"].strip(), parts["private"].strip()
     if parts["text"].strip():
         entry.keys["text"] = parts["text"].strip("\n")

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from itertools import dropwhile
 from typing import Any
 
-from .cells import has_tag, paragraphs, plain, results, stated
+from .cells import has_tag, is_folded, paragraphs, plain, results, stated
 from .edits import record_of
 from .figures import film_in, page_at, text_of
 from .mistake import Mistake
@@ -98,6 +98,9 @@ def written(entry: Any, carrier: Any, cells: list[Any], records: list[Any], is_i
         content.outputs = [outputs_of(source)[entry["output"] - 1]]
     has_parts = content.code or content.outputs or "text" in entry or entry.get("quote") or entry.get("choices")
     content.is_whole_cell = not has_parts and ("cell" in entry or not is_in_file)
+    is_blank = source.cell_type == "code" and (is_folded(source) or not source.source.strip()) and not results(source)
+    if is_in_file and content.is_whole_cell and is_blank:
+        raise Mistake('its cell has neither open code nor a result; run the notebook, or correct "cell"')
     described = show_view(content, results(source) if content.is_whole_cell else content.outputs)
 
     def printed(name: str | None) -> str:
