@@ -7,6 +7,8 @@ from typing import Any
 from urllib.parse import quote, unquote, urlsplit
 
 from docutils import nodes
+from pillars_kernel.lectures.script import text_in
+from pillars_kernel.lectures.text import resembles_private_marker
 from sphinx.util import logging
 from sphinx.util.osutil import relative_uri
 
@@ -77,6 +79,9 @@ def address_of(app: Any, name: str, written: str) -> str | None:
     base = ROOT if is_ours(book, name) else folder_of(book, name)
     if not target.is_relative_to(base):
         return None
+    if has_private_notes(target):
+        log.warning(f"the link {written} leads to private notes, so it is shown as text", location=name)
+        return None
     path = target.relative_to(base).as_posix()
     if book.repository and base == ROOT:
         return f"{book.repository.rstrip('/')}/{quote(path)}"
@@ -87,6 +92,12 @@ def address_of(app: Any, name: str, written: str) -> str | None:
     (app.outdir / copy).parent.mkdir(parents=True, exist_ok=True)
     shutil.copyfile(target, app.outdir / copy)
     return quote(relative_uri(f"{name}.html", copy))
+
+
+def has_private_notes(file: Path) -> bool:
+    if file.match("slides/*.md") and file.is_file():
+        return any(map(resembles_private_marker, text_in(file).splitlines()))
+    return file.name.endswith(".private.slides.html")
 
 
 def is_ours(book: Book, name: str) -> bool:

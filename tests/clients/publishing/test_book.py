@@ -277,6 +277,9 @@ class Lecturer(Reader):
         own.mkdir()
         (own / "a plot.png").write_bytes((ROOT / "docs/slide.png").read_bytes())
         (own / "waits.csv").write_text("wait\n1\n")
+        (own / "slides").mkdir()
+        (own / "slides/week 2.md").write_text("## Stripes\n\n### Private notes\n\nAsk about zebras.\n")
+        (own / "week 2.private.slides.html").write_text("Ask about zebras.")
         flags, tags = {"source_hidden": True, "outputs_hidden": True}, ["hide-input", "hide-output"]
         cells = [
             new_markdown_cell("No heading. $\\sqrt{x}$ ![plot](a%20plot.png) [data](waits.csv) [lost](lost.csv)"),
@@ -284,6 +287,7 @@ class Lecturer(Reader):
             new_markdown_cell("```mermaid\nflowchart LR\n  client --> server\n```"),
             *(code(1, jupyter=flags), code(2, tags=tags), code(3, jupyter=flags, tags=tags), code(4)),
             new_markdown_cell("The exam asks about zebras.", metadata={"tags": ["private"]}),
+            new_markdown_cell("Next week: [text](slides/week%202.md), [slides](week%202.private.slides.html)"),
         ]
         nbformat.write(new_notebook(cells=cells), own / "week 1.ipynb")
         return [
@@ -298,7 +302,9 @@ class Lecturer(Reader):
 
     def test_the_book_has_the_chosen_notebooks_and_no_link_to_others(self):
         self.assertEqual(broken_links(self.site), [])
-        self.assertRegex(self.built.stderr, r"\A.*week 1.ipynb: WARNING: the link lost.csv leads to no file.*\n\Z")
+        lost, *private = self.built.stderr.splitlines()
+        self.assertIn("week 1.ipynb: WARNING: the link lost.csv leads to no file", lost)
+        self.assertEqual(["leads to private notes" in it for it in private], [True, True])
         page = self.open("index.html")
         self.assertEqual(page.title(), self.TITLE)
         for place in ("h1", ".sidebar-brand-text"):
