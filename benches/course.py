@@ -29,8 +29,8 @@ FIRST_PAGE = "wheels/*.whl && env/bin/pillars new course && $PYTHON course/publi
 PEERS_PAGE = "nbconvert ipykernel matplotlib && env/bin/jupyter nbconvert --execute --to html chart.ipynb"
 CHECK = "$PYTHON course/publish.py"
 PEERS_CHECK = (
-    "cd course && PILLARS_HOME=$PWD/.pillars/home "
-    ".pillars/environment/bin/jupyter nbconvert --execute --to html --output-dir .. notebooks/*.ipynb"
+    "JUPYTER_PATH=$PWD/env/share/jupyter .local/share/pillars/python/*/bin/python3 "
+    "-m nbconvert --execute --to html --output-dir . course/notebooks/*.ipynb"
 )
 
 
