@@ -1,12 +1,13 @@
 //! `pillars slides` and `pillars handout`: start wheel/pillars_kernel/lectures.
 
 use std::ffi::OsString;
-use std::process::ExitCode;
+use std::process::{Command, ExitCode};
 
 use anyhow::Result;
 use clap::Args;
+use pillars_prebuild::source_root;
 
-use crate::setup::tools;
+use crate::setup::{python, tools};
 
 #[derive(Args)]
 #[command(disable_help_flag = true)]
@@ -19,6 +20,13 @@ pub struct Lectures {
 
 impl Lectures {
     pub fn run(self, command: &str) -> Result<ExitCode> {
+        if tools::asks_for_help(&self.arguments) {
+            let code = tools::python_code(&source_root()?).join("pillars_kernel/lectures");
+            let mut python = Command::new(python::find()?.program);
+            python.arg("-I").arg(code.join("arguments.py")).args([command, "--help"]);
+            return tools::hand_over(&mut python);
+        }
+
         let mut python = tools::for_publishing(tools::LECTURES)?;
         // A file such as `queue.py` in the lecturer's folder must not replace a module.
         python.env("PYTHONSAFEPATH", "1").args(["-m", "pillars_kernel.lectures", command]);
