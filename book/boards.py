@@ -1,5 +1,6 @@
 """The modules of WebAssembly that play a notebook's boards. A module's name is a hash of all that it was made from, so
-an edited notebook never finds an old one. `python3 -m book.boards DIR` makes those of the chapters, for the wheels."""
+an edited notebook never finds an old one. `python3 -m book.boards DIR [NOTEBOOK ...]` makes those of the chapters and
+of the named notebooks, for the wheels."""
 
 import functools
 import gzip
@@ -164,16 +165,16 @@ def compile_boards(notebook: Path, boards: list[str], file: Path) -> None:
         module.replace(file)
 
 
-def main(folder: Path) -> None:
+def main(folder: Path, *notebooks: Path) -> None:
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
-    for module in filter(None, map(module_of, sorted(ROOT.glob("notebooks/*.ipynb")))):
+    for module in filter(None, map(module_of, [*sorted(ROOT.glob("notebooks/*.ipynb")), *notebooks])):
         for file in (module.file, module.file.with_suffix(".json")):
             shutil.copy(file, folder)
 
 
 if __name__ == "__main__":
     try:
-        main(Path(sys.argv[1]))
+        main(*(Path(it).absolute() for it in sys.argv[1:]))
     except (BookError, NoModule) as error:
         sys.exit(f"the boards were not compiled: {error}")
