@@ -127,6 +127,24 @@ fn a_collapsed_cell_has_the_tags_that_book_tools_read() {
     }
 }
 
+/// Only slow tests run the labs and the store. The name of a player has a digest of its script, so this test notices at
+/// once that the chapters were accepted after a change to the player, and these notebooks were not.
+#[test]
+fn the_labs_and_the_store_have_the_player_of_the_chapters() {
+    let player = |path: &std::path::Path| {
+        let text = std::fs::read_to_string(path).unwrap();
+        Some(text.split_once("</pillars-run-")?.1.split_once('>')?.0.to_owned())
+    };
+    let current = chapters().iter().find_map(|path| player(path)).unwrap();
+
+    for folder in ["notebooks/labs", "notebooks/store", "notebooks/store/solved"] {
+        let files = std::fs::read_dir(root().join(folder)).unwrap().map(|it| it.unwrap().path());
+        for path in files.filter(|it| it.extension() == Some("ipynb".as_ref())) {
+            assert_eq!(player(&path).as_ref(), Some(&current), "accept {}", path.display());
+        }
+    }
+}
+
 /// Where an exercise starts from a whole number, a reader answers `850` as readily as `850.0`. A starter such as
 /// `let load = 300.0;` would accept only the second: it must be `let load = 300;`, followed by a conversion.
 #[test]

@@ -22,14 +22,15 @@ fn all_notebooks_are_formatted() {
 
 #[test]
 #[ignore = "exercises: runs replicas under hundreds of faults"]
-fn the_provided_stores_pass_their_checks() {
-    let solved = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/store/solved");
-    let out = scratch("stores");
-    let ran = pillars().arg("run").arg("--output-dir").arg(&out).arg(&solved).output().unwrap();
+fn the_steps_of_the_store_show_what_is_saved_and_the_solved_ones_pass() {
+    let store = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/store");
+    let ran = pillars().arg("check").arg(&store).output().unwrap();
     assert!(ran.status.success(), "{}", shown(&ran));
-    for step in std::fs::read_dir(solved).unwrap() {
+
+    let solved = store.join("solved");
+    for step in std::fs::read_dir(&solved).unwrap() {
         let name = step.unwrap().file_name();
-        let notebook = read_notebook(&out.join(&name));
+        let notebook = read_notebook(&solved.join(&name));
         let cells = notebook["cells"].as_array().unwrap().iter().filter(|cell| is_exercise(cell));
         // A cell that only defines something shows nothing.
         let said: Vec<String> = cells.map(shown_by).filter(|said| !said.is_empty()).collect();
