@@ -11,6 +11,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 pub struct Image {
     /// What the loader has added to the addresses in the library's file.
     pub base: usize,
+    /// The end of its last segment.
+    end: usize,
     tables: Range<usize>,
 }
 
@@ -42,10 +44,12 @@ impl Image {
             // SAFETY: the library has this many segments.
             let segments =
                 unsafe { std::slice::from_raw_parts(info.dlpi_phdr, info.dlpi_phnum.into()) };
+            let loaded = segments.iter().filter(|it| it.p_type == libc::PT_LOAD);
+            let size = loaded.map(|it| it.p_vaddr + it.p_memsz).max().unwrap_or_default() as usize;
             *found = segments.iter().find(|it| it.p_type == libc::PT_GNU_RELRO).map(|segment| {
                 let base = info.dlpi_addr as usize;
                 let start = base + segment.p_vaddr as usize;
-                Image { base, tables: start..start + segment.p_memsz as usize }
+                Image { base, end: base + size, tables: start..start + segment.p_memsz as usize }
             });
             1
         }
@@ -54,6 +58,11 @@ impl Image {
         // SAFETY: `visit` expects a `Search`.
         unsafe { libc::dl_iterate_phdr(Some(visit), (&raw mut search).cast()) };
         search.1
+    }
+
+    /// Whether an address lies in the library.
+    pub fn contains(&self, address: usize) -> bool {
+        (self.base..self.end).contains(&address)
     }
 
     /// Replaces each address in the library's tables that is a key of `moved`. Other threads may run the library's code

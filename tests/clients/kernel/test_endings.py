@@ -133,6 +133,25 @@ class Interrupts(Kernel):
                 self.assertRegex(self.interrupt(wait), "^Interrupted: the cell was interrupted")
         self.assertEqual(self.process(), process)
 
+    def test_busy_threads_of_earlier_cells_do_not_hold_up_an_interrupt(self):
+        # While an interrupt is pending, each of them inspects its stack at every turn of its loop.
+        self.run_cell("""use std::{sync::mpsc, thread};
+            fn spin(depth: u32) {
+                while depth == 0 { thread::yield_now() }
+                spin(depth - 1);
+                std::hint::black_box(depth);
+            }
+            let busy = [0, 0, 100, 100].map(|depth| thread::spawn(move || spin(depth)));
+            let (jobs, taken) = mpsc::channel::<Box<dyn FnOnce() + Send>>();
+            thread::spawn(move || for job in taken {
+                std::panic::catch_unwind(std::panic::AssertUnwindSafe(job)).ok();
+            });""")
+        nap = f"thread::sleep({FOREVER});"
+        job = f"let (tx, rx) = mpsc::channel(); jobs.send(Box::new(move || {{ {nap} tx.send(1).ok(); }}))?; rx.recv()?;"
+        for wait in [nap, job] * 10:
+            self.assertRegex(self.interrupt(wait), "^Interrupted: the cell was interrupted")
+        self.assertEqual(self.run_cell("busy.iter().any(|it| it.is_finished())"), "false")
+
     def test_a_guard_is_named_when_a_cell_has_to_be_killed(self):
         self.run_cell("let lock = std::sync::Mutex::new(0); let held = lock.lock().unwrap();")
         self.assertIn("may have waited for the guard `held`", self.interrupt("drop(std::sync::Mutex::lock(&lock));"))

@@ -57,10 +57,7 @@ pub fn main() {
 
 fn run(Request { run, job }: Request) -> Result<(), String> {
     #[cfg(target_os = "linux")]
-    waits::threads::begin_cell(match &job {
-        Job::Cell { library, .. } => Some(library.to_string_lossy().into_owned()),
-        _ => None,
-    });
+    waits::threads::begin_cell();
     effects::begin_run(run);
     let (needs, library, replacements, origin, again, hash_key) = match job {
         Job::Cell { needs, library, replacements, origin, id, again, hash_key } => {
@@ -94,6 +91,8 @@ fn run(Request { run, job }: Request) -> Result<(), String> {
         builds::lock().load(needed)?;
     }
     let entry = builds::lock().load(&library)?.symbol(ENTRY)?;
+    #[cfg(target_os = "linux")]
+    waits::threads::begin_statements(&library);
     builds::lock().expect(replacements);
     builds::update();
     // SAFETY: the engine generates the function with this signature, and compiles it

@@ -1,33 +1,43 @@
 //! Spares the threads of earlier cells from an interrupt.
 
-use super::locked;
-use crate::calls::Calls;
 use pillars_models::tools::interrupt;
-use std::sync::Mutex;
+use pillars_unix::{DEPTH, Image, calls};
+use std::path::Path;
+use std::sync::{PoisonError, RwLock};
 
 /// The running cell.
 struct Running {
-    /// The file of its compiled statements, if it has any.
-    library: Option<String>,
+    /// The library of its compiled statements, if it has any.
+    statements: Option<Image>,
     /// The other threads that existed when it began.
     earlier: Vec<u32>,
 }
 
-static RUNNING: Mutex<Running> = Mutex::new(Running { library: None, earlier: Vec::new() });
+static RUNNING: RwLock<Running> = RwLock::new(Running { statements: None, earlier: Vec::new() });
 
 /// The thread that runs cells calls this before each one.
-pub(crate) fn begin_cell(library: Option<String>) {
+pub(crate) fn begin_cell() {
     interrupt::IS_SPARED.get_or_init(|| is_spared);
     let mut earlier = pillars_unix::threads();
     earlier.retain(|thread| *thread != pillars_unix::this_thread());
-    *locked(&RUNNING) = Running { library, earlier };
+    *RUNNING.write().unwrap_or_else(PoisonError::into_inner) =
+        Running { statements: None, earlier };
+}
+
+/// Notes the library of the cell's statements, once it is loaded.
+pub(crate) fn begin_statements(library: &Path) {
+    let statements = Image::of(library);
+    RUNNING.write().unwrap_or_else(PoisonError::into_inner).statements = statements;
 }
 
 /// An earlier thread is spared unless it works for the running cell, as a thread of a pool does.
+///
+/// A spared thread asks again at every tick, so it would starve the cell of any exclusive lock that is held here. That rules
+/// out a mutex, and also `dladdr`, which holds the loader's lock while it searches a library's symbols.
 fn is_spared() -> bool {
-    let running = locked(&RUNNING);
-    let is_of_cell = |(file, _): &(String, usize)| running.library.as_ref() == Some(file);
+    let running = RUNNING.read().unwrap_or_else(PoisonError::into_inner);
+    let is_on_stack = |code: &Image| calls(&mut [0; DEPTH]).iter().any(|at| code.contains(*at));
     running.earlier.contains(&pillars_unix::this_thread())
         && rayon::current_thread_index().is_none()
-        && !Calls::here().places().iter().any(is_of_cell)
+        && !running.statements.as_ref().is_some_and(is_on_stack)
 }
