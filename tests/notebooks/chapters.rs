@@ -80,6 +80,37 @@ fn every_chapter_has_a_slider() {
     }
 }
 
+/// On paper a figure is a still. A handout leaves out the words in `<span class="on-screen">`.
+#[test]
+fn the_usual_instructions_for_controls_are_only_for_the_screen() {
+    let instructions = [
+        "move the slider",
+        "try the slider",
+        "press play",
+        "play it from",
+        "step through",
+        "click a ",
+    ];
+    for path in chapters() {
+        for cell in notebook(&path)["cells"].as_array().unwrap() {
+            let tags = cell["metadata"]["tags"].as_array();
+            if cell["cell_type"] != "markdown"
+                || tags.is_some_and(|it| it.contains(&"notebook-only".into()))
+            {
+                continue;
+            }
+
+            let mut printed = source(cell).to_lowercase();
+            while let Some(start) = printed.find(r#"<span class="on-screen">"#) {
+                let length = printed[start..].find("</span>").expect("a span is not closed");
+                printed.replace_range(start..start + length, "");
+            }
+            let found = instructions.iter().find(|it| printed.contains(**it));
+            assert_eq!(found, None, "{}, cell {}", path.display(), cell["id"]);
+        }
+    }
+}
+
 /// Between a question and its folded answer, a cell shows nothing until the reader runs or opens it. The exception is a
 /// figure in which the reader looks for the answer with its controls, or a board.
 #[test]
