@@ -53,7 +53,7 @@ def versions(archive: Path) -> list[Path]:
 
 def restore() -> None:
     # Crates for other manifests serve too, because cargo compiles what it lacks.
-    for profile in ("debug", "quick"):
+    for profile in ("debug", "lint", "quick"):
         for archive in versions(crates(profile))[-1:]:
             unpack(archive, TARGET / profile)
 

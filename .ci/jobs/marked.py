@@ -15,7 +15,7 @@ def parts_of_tests(program: str, name: str) -> dict[str, str]:
     command = [program, "--list", "--format=json", "-Zunstable-options"]
     listed = subprocess.check_output(command, env=os.environ | {"RUSTC_BOOTSTRAP": "1"}, text=True)
     tests = [it for it in map(json.loads, listed.splitlines()) if it.get("ignore")]
-    return {it["name"]: "run" if name in PILLARS else it["ignore_message"].partition(":")[0] for it in tests}
+    return {it["name"]: "models" if name in PILLARS else it["ignore_message"].partition(":")[0] for it in tests}
 
 
 def main(part: str, program: str) -> None:

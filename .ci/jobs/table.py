@@ -12,7 +12,7 @@ from pathlib import Path
 from job import CORES, ROOT, Job
 
 FULL = (
-    "api book mistakes exercises grading hub slurm proxies stores valgrind spin polars debian arm macos "
+    "api models browser book mistakes exercises grading hub slurm proxies stores valgrind spin polars debian arm macos "
     "lectures other evcxr releases"
 )
 
@@ -28,17 +28,27 @@ PARTS = [part for usual, further in SCRIPTS.values() for part in usual + further
 BROWSERS = filter(shutil.which, ["chromium", "chromium-browser", "google-chrome"])
 BROWSER = os.environ.get("PILLARS_BROWSER") or next(BROWSERS, "chromium")
 
+# The test programs that `cargo test` leaves out, with their parts.
+PROGRAMS = {
+    **dict.fromkeys(["differential", "sessions", "generated", "edited", "labs", "daily", "judge", "outlines"], "run"),
+    "models": "models",
+}
+
 KERNEL = ("kernel", "clients")
 TEST = "cargo test --locked --no-fail-fast"
 ALL_TESTS = "--lib --bins --test '*'"
+# Any other program is compiled by the first job that runs it, and marked.py audits it then.
+TESTS_OF_RUN = "--lib --bins --tests " + " ".join(f"--test {it}" for it, part in PROGRAMS.items() if part == "run")
 POLARS = "--profile quick --package pillars-polars"
 EVCXR = "--package pillars-cli --package pillars-evcxr --features evcxr"
 
 PREPARATIONS = [
-    Job("kernel", None, f"{TEST} --no-run {ALL_TESTS}; install_kernel --no-polars; save_crates debug", cores=CORES),
+    Job("kernel", None, f"{TEST} --no-run {TESTS_OF_RUN}; install_kernel --no-polars; save_crates debug", cores=CORES),
     Job("clients", None, 'python3 tests/clients/environment.py "$PILLARS_TEST_CLIENTS"'),
     Job("browser", None, 'provide "$PILLARS_BROWSER"', tools=(BROWSER,)),
-    Job("polars", None, "install_kernel --wait", ("kernel", "clippy with polars")),
+    # Clippy has cargo compile the dependencies of pillars-polars, but not the models once more.
+    Job("crates of polars", None, f"clippy --all-targets {POLARS}; save_crates quick"),
+    Job("polars", None, "install_kernel --wait", ("kernel", "crates of polars")),
     Job("web", None, "web_rust; .ci/javascript/check; python3 -c 'import book.tools as it; it.install()'"),
     Job("valgrind", None, "provide valgrind", tools=("valgrind",)),
     Job("spin", None, "provide spin", tools=("spin",)),
@@ -53,12 +63,12 @@ ALWAYS = [
     Job("ruff and mypy", "run", "python_lints"),
     Job("eslint and tsc", "run", ".ci/javascript/check"),
     Job("clippy", "run", f"clippy --tests --benches --examples {ALL_TESTS}", ("kernel",), cores=CORES),
-    Job("clippy with polars", "run", f"clippy --all-targets {POLARS}; save_crates quick"),
+    Job("clippy with polars", "run", "clippy_without_build --all-targets --package pillars-polars; save_crates lint"),
     Job("cargo test", "run", TEST, KERNEL, cores=CORES),
 ]
 
 COMMANDS = [
-    Job("markers", "run", f"marked audit {ALL_TESTS}; pytest tests/clients --collect-only -q", KERNEL, reads=()),
+    Job("markers", "run", f"marked audit {TESTS_OF_RUN}; pytest tests/clients --collect-only -q", KERNEL, reads=()),
     Job("rustdoc", "api", "RUSTDOCFLAGS='--deny warnings' cargo doc --locked --no-deps", reads=()),
     Job("old programs", "api", "python3 tests/api/check.py", reads=()),
     Job("host programs", "api", f"{TEST} --package pillars-course --no-default-features --test library", cores=CORES),
@@ -74,16 +84,13 @@ COMMANDS = [
     Job("wheels", "wheels", "web_rust; python3 wheel/complete.py", cores=CORES, makes="target/complete"),
 ]
 
-# The test programs that `cargo test` leaves to .ci/run.
-PROGRAMS = ["differential", "sessions", "models", "generated", "edited", "labs", "daily", "judge", "outlines"]
-
 # The parts of each program's ignored tests. Those of the pillars are statistical, and need no marker.
 PILLARS = ["control", "intelligence", "state", "truth", "work"]
-IGNORED = dict.fromkeys(PILLARS, "run") | {
+IGNORED = dict.fromkeys(PILLARS, "models") | {
     "edited": "other valgrind",
     "generated": "other valgrind",
     "labs": "exercises mistakes other",
-    "models": "run other spin thorough",
+    "models": "models other spin thorough",
     "notebooks": "run exercises mistakes",
     "pillars_prebuild": "macos",
     "platforms": "arm debian",
@@ -107,7 +114,6 @@ NEEDS = {
     "valgrind": ("valgrind",),
     "test_book": ("web",),
     "test_book_touch": ("web",),
-    "test_frames": ("polars",),
     "test_stored": ("web",),
     "12b-real-systems": ("polars",),
 }
@@ -161,13 +167,16 @@ def test_job(subject: str, part: str, command: str, *groups: str) -> Job:
     keys = (subject, part, *groups)
     needs = KERNEL + tuple(need for key in keys for need in NEEDS.get(key, ()))
     command = "".join(PREFIXES.get(key, "") for key in keys) + command
-    name = subject if part == "run" else f"{subject} for {part}"
+    name = subject if part in ("run", subject) else f"{subject} for {part}"
+    # The build of polars alone would take a tenth of the time that .ci/run has.
+    if part == "run" and "polars" in needs:
+        part = "polars"
     return Job(name, part, command, needs, READS.get(subject, ("*",)), is_alone=not ALONE.isdisjoint(keys))
 
 
 def rust_jobs() -> Iterator[Job]:
-    for program in PROGRAMS:
-        yield replace(test_job(program, "run", f"{TEST} --test {program}"), cores=CORES)
+    for program, part in PROGRAMS.items():
+        yield replace(test_job(program, part, f"{TEST} --test {program}"), cores=CORES)
     for program, parts in IGNORED.items():
         target = f"--lib --package {program.replace('_', '-')}" if "_" in program else f"--test {program}"
         for part in parts.split():

@@ -12,7 +12,7 @@ permissions:
 jobs:
   full:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v7
         with:
@@ -28,7 +28,7 @@ jobs:
       - name: Install the programs that the tests start
         run: sudo apt-get update && sudo apt-get install --yes valgrind spin slurmctld slurmd slurm-client munge nginx haproxy memcached poppler-utils fonts-liberation
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/full api book lectures mistakes exercises grading hub slurm proxies stores valgrind spin polars macos other evcxr releases
+      - run: .ci/full api models browser book lectures mistakes exercises grading hub slurm proxies stores valgrind spin polars macos other evcxr releases
   # These parts take their Rust from the packages of Debian 12.
   debian:
     runs-on: ubuntu-latest

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/checkout@v7
       - run: .ci/run --fresh
       - if: ${{ !cancelled() }}
-        run: sudo apt-get update && sudo apt-get install --yes poppler-utils fonts-liberation && .ci/full lectures
+        run: sudo apt-get update && sudo apt-get install --yes poppler-utils fonts-liberation && .ci/full browser lectures
   stable-rust:
     runs-on: ubuntu-latest
     timeout-minutes: 120

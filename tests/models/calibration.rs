@@ -271,7 +271,7 @@ fn requests(report: &mut Report) {
 }
 
 #[test]
-#[ignore = "run: simulates billions of customers"]
+#[ignore = "models: simulates billions of customers"]
 fn at_most_a_tenth_of_the_intervals_miss_without_a_doubt() {
     let mut report = Report::default();
     for family in [queues, processes, heavy_tails, rare_events, requests] {

@@ -6,7 +6,7 @@ from jupyter_client.manager import start_new_kernel
 from playwright.sync_api import expect
 from test_browser import PATIENCE, Lab
 
-pytestmark = pytest.mark.run
+pytestmark = pytest.mark.browser
 
 COMMAND = "Run Cell and the Stale Cells That It Needs"
 CELLS = [
