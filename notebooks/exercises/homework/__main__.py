@@ -19,6 +19,15 @@ COMMANDS = {
     "formgrader": "open nbgrader's Formgrader in the browser, to read and mark written answers",
     "nbgrader": "run a command of nbgrader in the course, for the assignments that are the same for all students",
 }
+UNSAFE_UPLOAD = (
+    "Warning: do not import this upload.csv, because its blank cells erase grades and excusals on the platform. "
+    "This course's program has been edited, so Pillars does not correct it: run `pillars homework upgrade COURSE`."
+)
+NO_UPLOAD = (
+    "This course has earlier markers. `pillars homework upgrade COURSE` shows what new ones would change.\n"
+    "Warning: until then there is no upload.csv. grades.csv has 0 for missing work, so importing it would overwrite "
+    "excusals and grades that were entered by hand."
+)
 
 
 def arguments() -> argparse.Namespace:
@@ -45,6 +54,7 @@ def arguments() -> argparse.Namespace:
             add("--count", metavar="CODE[=STUDENT]", help="the file with this code is the one to grade", **many)
             add("--ignore", metavar="CODE", help="set the file with this code aside", **many)
             add("--column", metavar="SET=HEADING", help="the column of the class list for a set's grades", **many)
+            add("--overwrite", metavar="SET=STUDENT", help="replace the grade or excusal on the platform", **many)
             add("--again", action="store_true", help="also run the submissions that have not changed")
         else:
             add("sets", metavar="SET", nargs="*", default=[], help="such as hw-queues (default: all)")
@@ -76,13 +86,24 @@ def grade(folder: Path, asked: argparse.Namespace) -> None:
         raise Refusal(f"there is no file {path}: check the name of the download")
     options = [Path(it).resolve() for it in paths], asked.count, asked.ignore, asked.column, asked.again
 
-    if hasattr(commands, "Options"):
-        commands.grade(folder, names, commands.Options(*options))
-    elif any(options):
+    has_options, is_safe = hasattr(commands, "Options"), importlib.util.find_spec("homework.ledger") is not None
+    if (any(options) and not has_options) or (asked.overwrite and not is_safe):
         raise Refusal(f"the program of {folder} is too old for this: run `pillars homework upgrade COURSE` first")
-    else:
-        print("This course has earlier markers. `pillars homework upgrade COURSE` shows what new ones would change.")
-        commands.grade(folder, names)
+
+    if is_safe:
+        from homework.course import Course
+        from homework.upload import renewing_upload
+
+        commands.choose_columns(Course(folder), asked.column)
+        with renewing_upload(Course(folder), asked.overwrite):
+            commands.grade(folder, names, commands.Options(*options))
+        return
+
+    # The warning comes last, so that it does not scroll away.
+    try:
+        commands.grade(folder, names, *([commands.Options(*options)] if has_options else []))
+    finally:
+        print(UNSAFE_UPLOAD if has_options else NO_UPLOAD)
 
 
 def start_nbgrader(folder: Path, asked: argparse.Namespace) -> NoReturn:
@@ -116,6 +137,8 @@ def main() -> None:
     lock(folder)
 
     originals = importlib.import_module("originals")  # from beside this file
+    if asked.command == "grade":
+        importlib.import_module("corrections").apply(folder)
     # A course uses its own copy of this package, so that an update changes no task in the middle of a term.
     sys.path[0] = str(Path(__file__).resolve().parents[1] if asked.command in ("new", "upgrade") else folder)
     # nbgrader calls alembic by its name.

@@ -14,6 +14,7 @@ from .notebook import render
 from .report import Report
 from .senders import Sender, Senders, is_empty_receipt
 from .sets import SETS
+from .sheet import Sheet
 from .submission import cells_in, is_version_of, owner_of
 
 DECISIONS, IGNORED = "decisions.json", ""
@@ -50,10 +51,21 @@ class Entry:
     def is_in_place(self) -> bool:
         return self.parts[1:] == (self.name, f"{self.name}.ipynb")
 
+    @property
+    def archive(self) -> tuple[str, ...]:
+        """The download, or whatever else in `submitted` has brought the file."""
+        return self.parts[: 2 if self.download else 1]
+
+    @property
+    def account(self) -> tuple[str, ...]:
+        """Tells the senders in one archive apart. If the path names nobody, each file may be from another."""
+        return self.sender.origin or ((self.sender.account,) if self.sender.account else self.parts)
+
     def is_twin(self, other: "Entry") -> bool:
-        """The same notebook from two accounts of one platform is not one submission."""
-        is_one_sender = self.sender.platform != other.sender.platform or self.sender.account == other.sender.account
-        return self.content == other.content and (is_one_sender or not self.sender.platform)
+        """The same notebook from two accounts of one platform, or of one archive, is not one submission."""
+        is_one_platform = self.sender.platform and self.sender.platform == other.sender.platform
+        is_comparable = is_one_platform or self.archive == other.archive
+        return self.content == other.content and (self.account == other.account or not is_comparable)
 
     def replaces(self, other: "Entry") -> bool:
         if not self.sender.platform or self.sender.account != other.sender.account:
@@ -65,7 +77,7 @@ class Entry:
 class Collection:
     def __init__(self, course: Course) -> None:
         self.course, self.decisions = course, course.load(DECISIONS)
-        self.senders = Senders(course.people(), course.assigned())
+        self.senders = Senders(course.people(), course.assigned(), Sheet.of(course).participants())
         self.samples = {name: render(SETS[name].of("", ""), "") for name in course.assigned()}
         self.tally = Counter[str]()
         (course.folder / "submitted").mkdir(exist_ok=True)
@@ -100,9 +112,10 @@ class Collection:
             entry.trouble = "it is none of the assigned notebooks: ask for the one that was handed out"
 
         owner = owner_of(entry.cells)
+        names_nobody = sender.is_anonymous or not (sender.account or sender.students)
         if len(sender.students) == 1:
             entry.student = sender.students[0]
-        elif owner in sender.students or (not sender.account and owner in self.senders.people):
+        elif owner in sender.students or (names_nobody and owner in self.senders.people):
             entry.student = owner
         entry.student = self.decisions.get(entry.ticket) or entry.student
         return entry
@@ -186,8 +199,19 @@ class Collection:
             report.hold(*key, f"{entry} does not look like this set's notebook: ask for that, or add {count}")
         elif not owner:
             report.note(*key, f"{entry} no longer says for whom it was made: check that, and add {count}")
-        elif len(entry.sender.students) != 1:
+        elif other := self.of_another_owner(entry):
+            report.hold(
+                *key, f"{entry} comes from the same account as {other}: add {count}, or --ignore {entry.ticket}"
+            )
+        elif not entry.sender.is_anonymous and (owner not in entry.sender.students or owner in entry.sender.by_chance):
             report.note(*key, f"only the owner named inside {entry} tells whose it is: to confirm that, add {count}")
+
+    def of_another_owner(self, entry: Entry) -> Entry | None:
+        """Where the notebooks decide, one account could hand in the work of two students."""
+        if len(entry.sender.students) == 1:
+            return None
+        others = (it for it in self.entries if it.name == entry.name and it.student not in ("", entry.student))
+        return next((it for it in others if it.account == entry.account and it.ticket not in self.decisions), None)
 
 
 def report_stray(entry: Entry, report: Report) -> None:

@@ -18,7 +18,8 @@ from .marking import mark, result_of
 from .notebook import outline, render
 from .report import Report, printable
 from .sets import SETS
-from .upload import Sheet, write_upload
+from .sheet import Sheet
+from .upload import take_list, write_upload
 
 # The Formgrader puts names into its pages as they are.
 NO_TAGS = str.maketrans("<>", "‹›")
@@ -36,10 +37,9 @@ def chosen(names: list[str], possible: list[str]) -> list[str]:
 def new(folder: Path, class_list: Path, encoding: str | None, answers: dict[str, str] | None = None) -> None:
     course, table = Course(folder), roster.read_table(class_list, encoding)
     course.create()
-    before, sheet = course.people(), Sheet.of(course)
+    before = course.people()
     folders = course.enrol([it for _, it in table.students], answers)
-    sheet.take(table, folders)
-    sheet.save(course)
+    take_list(course, table, folders)
 
     students = course.people()
     absent = [it for it in students if it not in folders.values()]

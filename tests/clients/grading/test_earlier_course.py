@@ -1,5 +1,6 @@
 """A lecturer's course and the students' notebooks from an earlier version, graded with this kernel."""
 
+import csv
 import os
 import pathlib
 import shutil
@@ -11,8 +12,9 @@ import nbformat
 import pytest
 from homework_student import cell
 from nbgrader.api import Gradebook
-from programs import ROOT, files_of, pillars
+from programs import ROOT, files_of, passes, pillars
 from test_homework_fairness import homework
+from test_homework_files import zipped
 from test_nbgrader import WALLED, Course
 
 pytestmark = pytest.mark.releases
@@ -69,11 +71,58 @@ def test_a_stored_homework_course_is_graded(tmp_path):
     shutil.copytree(tmp_path / "solutions/ada", tmp_path / "submitted/ada")
     shutil.copytree(tmp_path / "handouts/bob", tmp_path / "submitted/bob")
     path = os.pathsep.join([os.path.dirname(sys.executable), os.environ["PATH"]])
-    pillars("homework", "grade", tmp_path, PATH=path, PILLARS_NO_WALLS=str(int(not WALLED)))
+    said = pillars("homework", "grade", tmp_path, PATH=path, PILLARS_NO_WALLS=str(int(not WALLED)))
+    assert "grades.csv has 0 for missing work" in said
 
     with Gradebook(f"sqlite:///{tmp_path}/gradebook.db") as book:
         ada, bob = (book.find_submission("hw-quorums", student) for student in ("ada", "bob"))
         assert ada.code_score == ada.max_code_score > bob.code_score == 0
+
+
+def test_a_course_whose_program_wrote_blanks_gets_a_safe_upload_and_keeps_its_markers(tmp_path):
+    def earlier(*words):
+        path = os.pathsep.join([os.path.dirname(sys.executable), os.environ["PATH"]])
+        passes(sys.executable, program, *words, PATH=path, PILLARS_NO_WALLS=str(int(not WALLED)))
+
+    def listing(*cells):
+        rows = [f"{who},{at},A,{it}" for at, (who, it) in enumerate(zip(("Ada", "Ben", "Cy"), cells, strict=True), 1)]
+        (tmp_path / "list.csv").write_text("\n".join(["Student,ID,Section,hw-quorums (9)", *rows]))
+        return tmp_path / "list.csv"
+
+    def uploaded():
+        rows = csv.DictReader((course / "upload.csv").read_text("utf-8-sig").splitlines())
+        return {it["ID"]: it["hw-quorums (9)"] for it in rows}
+
+    def untouched():
+        files = [*course.glob("homework/**/*.py"), course / f"autograded/1/{name}/{name}.ipynb"]
+        return {it: it.stat().st_mtime_ns for it in files}
+
+    name, course = "hw-quorums", tmp_path / "course"
+    program = files_of("86bfbf12", tmp_path) / "notebooks/exercises/homework/__main__.py"
+    earlier("new", course, listing("", "EX", "10.00"))
+    earlier("assign", course, name)
+    earlier("solve", course, name)
+    earlier("grade", course, name, course / "solutions/1")
+    assert uploaded() == {"1": "9", "2": "", "3": ""}
+
+    # The excused student hands in after all, anonymously.
+    before, work = untouched(), (course / f"solutions/2/{name}/{name}.ipynb").read_bytes()
+    (tmp_path / "late.zip").write_bytes(zipped({"Participant_7_assignsubmission_file/a.ipynb": work}))
+    said = homework("grade", course, name, tmp_path / "late.zip")
+    assert uploaded() == {"1": "9"} and "--overwrite hw-quorums=2" in said and "'10'" in said
+
+    # The 9 that the earlier program wrote is ours to replace.
+    homework("new", course, listing("9.00", "EX", "10.00"))
+    with Gradebook(f"sqlite:///{course}/gradebook.db") as book:
+        book.find_grade("defend", name, name, "1").manual_score = 2
+        book.db.commit()
+    homework("grade", course, name, "--overwrite", "hw-quorums=2")
+    assert (uploaded(), untouched()) == ({"1": "11", "2": "9"}, before)
+
+    # An edited program runs as it is, and so cannot grade the anonymous submission.
+    with (course / "homework/upload.py").open("a") as edited:
+        edited.write("# The lecturer's own change.\n")
+    assert "do not import this upload.csv" in homework("grade", course, name, status=1)
 
 
 def test_an_upgrade_is_previewed_and_keeps_tasks_marks_and_comments(tmp_path):

@@ -147,8 +147,12 @@ def test_three_commands_lead_from_a_platforms_files_to_its_grades(tmp_path, kern
     (tmp_path / "all.zip").write_bytes(zipped(with_slips(course)))
     said = homework("grade", course.folder, "--column", "hw-queues=Week 1", tmp_path / "all.zip")
 
-    rows = list(csv.DictReader((course.folder / "upload.csv").read_text("utf-8-sig").splitlines()))
-    assert [(it["Week 1 (71)"], it["hw-cap"]) for it in rows[2:5]] == [("7.5", "9"), ("6", ""), ("", "")], said
+    both, rest = (
+        list(csv.DictReader((course.folder / it).read_text("utf-8-sig").splitlines()))
+        for it in ("upload.csv", "upload-hw-queues.csv")
+    )
+    assert [(it["ID"], it["Week 1 (71)"], it["hw-cap"]) for it in both] == [("", "", "12"), ("31", "7.5", "9")], said
+    assert [(it["ID"], it["Week 1 (71)"]) for it in rest] == [("32", "6")]
     for told in ("decimal comma", "added prose", "processor time", "by the clock", "33: missing", "made for `31`"):
         assert told in said.partition("Needs a look:")[2]
     assert "31: 7.5 of 12 points, and an answer to read" in said

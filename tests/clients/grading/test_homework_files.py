@@ -80,6 +80,15 @@ def offered(report: Report, option: str) -> list[str]:
         ("DS_2026_27_A-Week 1-88/Zoé Roy_8_assignsubmission_file/hw_32_1_final.ipynb", "31"),
         ("week_31_2026_all/kimmin_33_555_hw.ipynb", "33"),
         ("week_1_2026_all/nickname_33_555_work/hw_1_2_final.ipynb", "33"),
+        ("Participant_4711_assignsubmission_file/a.ipynb", "32"),
+        ("Group A-Teilnehmerin_4711_assignsubmission_file_a.ipynb", "32"),
+        ("Group A-Zoé Roy_8_assignsubmission_file/a.ipynb", "31"),
+        ("Min Kim_8_assignsubmission_file/a.ipynb", "33"),
+        ("Homework 2/Submissions/Kim_Min_m_kim_33/hw-paxos.ipynb", "32"),
+        ("DS_2026_1_A/Abgaben/Roy_Zoee_zroy_48213/hw_1_2_final.ipynb", "31"),
+        ("1207-88 - Zoe Roy - Jan 4, 2027 1205 PM/a.ipynb", "31"),
+        ("1207-88 - Min Kim - Jan 4, 2027 1205 PM - a.ipynb", "33"),
+        ("Week 1/Roy, Zoé(zroy)/Submission attachment(s)/a.ipynb", "31"),
     ],
 )
 def test_a_file_finds_its_student(course, path, student, is_packed):
@@ -118,6 +127,41 @@ def test_namesakes_are_told_apart_by_the_owner_unless_both_have_one_notebook(cou
     one, other = (f"Min Kim_{it}_assignsubmission_file/a.ipynb" for it in (1, 2))
     assert collected(course, {one: work("33", "a"), other: work("32", "b")})[0] == {"33": "a", "32": "b"}
     assert collected(course, {other: work("33", "a")})[1].held == {(NAME, "33")}
+
+
+@pytest.mark.parametrize("text", ["final", "other"])
+@pytest.mark.parametrize(
+    "form", ["Participant_{}_assignsubmission_file/a.ipynb", "{}/a.ipynb", "{}.ipynb", "Roy_Zoe_zroy_{}/a.ipynb"]
+)
+def test_two_submissions_that_name_one_student_are_held(course, form, text):
+    archive = zipped({form.format(701): work("31"), form.format(702): work("31", text)})
+    assert collected(course, {"all.zip": archive})[1].held == {(NAME, "31")}
+
+
+def test_an_anonymous_account_with_two_students_notebooks_is_held(course):
+    given = {f"Participant_7_assignsubmission_file/{it}.ipynb": work(it) for it in ("31", "32")}
+    assert collected(course, given)[1].held == {(NAME, "31"), (NAME, "32")}
+
+
+def test_a_worksheet_tells_whose_an_anonymous_submission_is(course):
+    enrol(course.folder, "Identifier,Full name,Email address,Grade\nParticipant 7,Zoé Roy,zroy@x.fr,")
+    found, report = collected(course, {"Participant_7_assignsubmission_file/a.ipynb": work("32")})
+    assert (list(found), report.held) == (["31"], {(NAME, "31")})
+
+
+@pytest.mark.parametrize(
+    "path",
+    ["Roy_Zoe_zroy_48213/32.ipynb", "Roy_Zoe_zroy_48213/Min Kim/a.ipynb", "1-88 - Zoé Roy - Jan 4 - Min Kim.ipynb"],
+)
+def test_the_platforms_part_of_a_path_counts_before_the_students(course, path):
+    found, report = collected(course, {"all.zip": zipped({path: work("32")})})
+    assert (list(found), report.held) == (["31"], {(NAME, "31")})
+
+
+@pytest.mark.parametrize("path", ["a.ipynb", "Doe_Jo_jdoe_32/Min Kim's work.ipynb", "royzoe_32_5_a.ipynb"])
+def test_a_path_that_does_not_confirm_the_owner_is_asked_about(course, path):
+    found, report = collected(course, {"all.zip": zipped({path: work("32")})})
+    assert list(found) == ["32"] and "only the owner named inside" in str(report)
 
 
 def test_a_later_download_or_attempt_replaces_an_earlier_one(course):

@@ -10,7 +10,8 @@ import test_homework  # noqa: F401 (it puts the package on the path)
 from homework import Refusal, roster
 from homework.course import Course
 from homework.report import Report
-from homework.upload import Sheet, write_upload
+from homework.sheet import Sheet
+from homework.upload import take_list, write_upload
 
 pytestmark = pytest.mark.run
 
@@ -32,9 +33,7 @@ Doe_PreviewUser,Jo,jdoe_previewuser,,
 def enrol(folder: Path, text: str, answers: dict[str, str] | None = None, encoding: str = "utf-8") -> Course:
     (folder / "list").write_text(text, encoding)
     course, table = Course(folder), roster.read_table(folder / "list")
-    sheet = Sheet.of(course)
-    sheet.take(table, course.enrol([it for _, it in table.students], answers))
-    sheet.save(course)
+    take_list(course, table, course.enrol([it for _, it in table.students], answers))
     return course
 
 
@@ -118,26 +117,23 @@ def test_a_doubtful_match_is_asked_about_once(tmp_path, first, second, key, answ
 def test_grades_fill_a_column_and_overwrite_no_other_assignment(tmp_path):
     course = enrol(tmp_path, CANVAS)
     choose(course, "week 1")
-    assert uploaded(course, {"31": 8.5, "33": 0})[:6] == [
+    assert uploaded(course, {"31": 8.5, "33": 0}) == [
         "Student,ID,SIS User ID,SIS Login ID,Section,Week 1 (71)",
-        ",,,,,Manual Posting",
-        "Points Possible,,,,,12.00",
         '"Roy, Zoé",31,00901,zroy,A,8.5',
-        '"Kim, Min",32,00902,m_kim,A,',
         '"Kim, Min",33,00903,mkim2,A,0',
     ]
 
 
 def test_a_column_on_another_scale_is_named(tmp_path):
     report = Report()
-    assert uploaded(enrol(tmp_path, BLACKBOARD), {"m-kim": 9}, report)[1:3] == ["Kim,Min,m_kim,,9", "Kim,Min,mkim2,,"]
+    assert uploaded(enrol(tmp_path, BLACKBOARD), {"m-kim": 9}, report)[1:] == ["Kim,Min,m_kim,,9"]
     assert "out of 100" in str(report)
 
 
 def test_the_scale_of_moodles_worksheet_is_named(tmp_path):
     course, report = enrol(tmp_path, "Full name,Email address,Grade,Maximum grade\nZoé,z@x.fr,,100.00"), Report()
     choose(course, "Grade")
-    assert uploaded(course, {"zoe": 9}, report)[1] == "Zoé,z@x.fr,9,100.00"
+    assert uploaded(course, {"zoe": 9}, report)[1] == "Zoé,z@x.fr,9"
     assert "out of 100" in str(report)
 
 
@@ -155,4 +151,4 @@ def test_latecomers_get_rows_and_names_stay_text(tmp_path):
     enrol(tmp_path, "Name;ID;Total\n=1+1;1;-")
     enrol(tmp_path, "Name;ID;Total\nMin;2;-")
     course = enrol(tmp_path, "ID,Name\n3,Zoé")
-    assert uploaded(course, {"1": 1.5, "3": 2}) == ["Name;ID;Total;hw-cap", "'=1+1;1;-;1,5", "Min;2;-;", "Zoé;3;;2"]
+    assert uploaded(course, {"1": 1.5, "3": 2}) == ["Name;ID;hw-cap", "'=1+1;1;1,5", "Zoé;3;2"]
