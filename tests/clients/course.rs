@@ -50,7 +50,7 @@ fn a_new_course_has_its_chapters_with_their_data_and_pins_its_wheels() {
     let course = folder.join("course");
     git(&course, "add .");
     let files = git(&course, "ls-files");
-    for file in ["publish.yml", "00-first.ipynb", "05-quorums.ipynb", "data/haproxy/LICENSE.txt"] {
+    for file in ["publish.yml", "00-first.ipynb", "05-quorums.ipynb", "data/proxy/README.md"] {
         assert!(files.contains(file), "{file} is not among {files}");
     }
     assert!(files.contains("slides/05-quorums.md") && !files.contains(".pillars"), "{files}");

@@ -1,4 +1,4 @@
-//! Linearizability and sequential consistency against published verdicts, and against slow methods
+//! Linearizability and sequential consistency against confirmed verdicts, and against slow methods
 //! that follow the definitions. `TIMES=20` takes twenty times as many random histories.
 
 use super::histories::{
@@ -18,17 +18,17 @@ use std::time::Duration;
 use RegisterCall::{CompareAndSet, Read, Write};
 use RegisterReply::{Value, Written};
 
-/// The thirty logs of etcd.
-const ETCD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../notebooks/data/etcd");
-/// Those that are linearizable, as published with Porcupine.
-const LINEARIZABLE: [usize; 5] = [2, 5, 7, 18, 25];
+/// The thirty histories of etcd that chapter 5a reads.
+const ETCD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../notebooks/data/histories");
+/// Those that are not linearizable, according to the independent checker beside them.
+const VIOLATIONS: [usize; 9] = [10, 11, 12, 13, 14, 15, 17, 18, 19];
 
 fn etcd(number: usize) -> RegisterHistory {
-    RegisterHistory::open(format!("{ETCD}/etcd_{number:03}.log")).unwrap()
+    RegisterHistory::open(format!("{ETCD}/etcd-{number:02}.log")).unwrap()
 }
 
 #[test]
-fn etcd_has_its_published_verdicts() {
+fn etcd_has_its_confirmed_verdicts() {
     for number in 0..30 {
         let history = etcd(number);
         let verdict = ConsistencyChecker::new().check(&RegisterSpec, &history);
@@ -42,7 +42,7 @@ fn etcd_has_its_published_verdicts() {
             }
             Verdict::Unknown { .. } => panic!("etcd {number} is not known"),
         }
-        assert_eq!(verdict.is_linearizable(), LINEARIZABLE.contains(&number), "etcd {number}");
+        assert_eq!(verdict.is_linearizable(), !VIOLATIONS.contains(&number), "etcd {number}");
         // A method that knows nothing of registers agrees.
         assert_eq!(
             ConsistencyChecker::new().check(&Plain(&RegisterSpec), &history).brief(),

@@ -7,13 +7,15 @@ use pillars_models::tools::consistency::{
 };
 use std::path::PathBuf;
 
-/// The thirty logs of etcd.
-const ETCD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../notebooks/data/etcd");
-/// Those that are linearizable, as published with Porcupine.
-const LINEARIZABLE: [usize; 5] = [2, 5, 7, 18, 25];
+/// The thirty histories of etcd that chapter 5a reads.
+const ETCD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../notebooks/data/histories");
+/// Those that are not linearizable, according to the independent checker beside them.
+const VIOLATIONS: [usize; 9] = [10, 11, 12, 13, 14, 15, 17, 18, 19];
+/// A history in which reads and updates time out.
+const WITH_TIMEOUTS: usize = 20;
 
 fn etcd(number: usize) -> String {
-    std::fs::read_to_string(format!("{ETCD}/etcd_{number:03}.log")).unwrap()
+    std::fs::read_to_string(format!("{ETCD}/etcd-{number:02}.log")).unwrap()
 }
 
 #[test]
@@ -115,7 +117,7 @@ fn what_is_no_log() {
 
 #[test]
 fn a_log_that_was_cut() {
-    let text = etcd(0);
+    let text = etcd(WITH_TIMEOUTS);
     let whole = RegisterHistory::from_log(&text).unwrap();
     let file = temporary("cut.log");
     let mut refused = 0;
@@ -297,13 +299,13 @@ fn etcd_in_edn() {
         let tagged = lines.replace("{:process", "#jepsen.history.Op{:process");
         assert_eq!(RegisterHistory::from_edn(&tagged).unwrap(), read);
         let verdict = ConsistencyChecker::new().check(&RegisterSpec, &read);
-        assert_eq!(verdict.is_linearizable(), LINEARIZABLE.contains(&number), "etcd {number}");
+        assert_eq!(verdict.is_linearizable(), !VIOLATIONS.contains(&number), "etcd {number}");
     }
 }
 
 #[test]
 fn edn_that_was_cut() {
-    let lines = edn(&RegisterHistory::from_log(&etcd(0)).unwrap());
+    let lines = edn(&RegisterHistory::from_log(&etcd(WITH_TIMEOUTS)).unwrap());
     let lines = &lines[..lines.len().min(6000)];
     let lines = &lines[..lines.rfind('\n').unwrap() + 1];
     let vector = format!("[{lines}]");
@@ -469,6 +471,6 @@ fn delayed_threads_change_no_verdict() {
             format!("{} :time {stamp}}}\n", line.split(":time").next().unwrap())
         });
         let verdict = is_linearizable(&lines.collect::<Vec<_>>());
-        assert_eq!(verdict, Ok(LINEARIZABLE.contains(&number)), "etcd {number}");
+        assert_eq!(verdict, Ok(!VIOLATIONS.contains(&number)), "etcd {number}");
     }
 }
