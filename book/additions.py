@@ -11,6 +11,7 @@ from typing import Any
 from docutils import nodes
 from pillars_kernel.lectures.cells import stated
 from pillars_kernel.lectures.edits import record_of, saved
+from pillars_kernel.lectures.private import public_cells
 from sphinx.util.osutil import relative_uri
 
 from book import boards, downloads, edits, questions, sources
@@ -18,6 +19,7 @@ from book.contents import Page
 from book.folds import is_anchor, is_cell, lead, raw, wrap
 
 NEEDS_KERNEL = '<p class="book-note">This exercise is checked by a kernel: <a href="#run-it">run the notebook</a>.</p>'
+RUN_INSTEAD = '<p class="book-note">To see what happens, <a href="#run-it">run the notebook</a>.</p>'
 
 
 def setup(app: Any) -> dict[str, bool]:
@@ -35,7 +37,7 @@ def add(app: Any, document: Any, name: str) -> None:
             place.replace_self(raw(f"{board(app, page, cell, name)}{record}</div>"))
     elif (page := book.pages.get(name)) in book.notebooks:
         notebook = sources.read(page.source)
-        cells = {cell.id: cell for cell in notebook.cells if "id" in cell}
+        cells = {cell.id: cell for cell in public_cells(notebook.cells) if "id" in cell}
         for anchor, blocks in blocks_of_cells(document):
             add_to_cell(app, page, notebook, cells[html.unescape(anchor.astext().split('"')[1])[8:]], blocks)
         downloads.write(page, Path(app.outdir))
@@ -78,11 +80,13 @@ def insert_after(block: Any, markup: str) -> None:
 
 
 def switch(app: Any, page: Page, notebook: Any, edit: Any, cell: str, number: int) -> str:
-    title = app.env.titles[page.name].astext()
-    text = edits.page(edit, notebook, saved(page.source, notebook), title)
+    title, records = app.env.titles[page.name].astext(), saved(page.source, notebook)
+    if edits.shows_private_notes(edit, notebook, records):
+        return RUN_INSTEAD
+    text = edits.page(edit, notebook, records, title)
     if text is None:
         tell(f"{page.source}: the outputs of its edits are missing or out of date; `pillars accept` saves them")
-        return '<p class="book-note">To see what happens, <a href="#run-it">run the notebook</a>.</p>'
+        return RUN_INSTEAD
     name = f"edits/{page.name.replace('/', '-')}-{cell}-{number}.html"
     write(app.outdir / name, text)
     return f'<p class="book-break"><a href="{relative_uri(f"{page.name}.html", name)}">Break it here</a></p>'

@@ -5,7 +5,8 @@ from pathlib import Path
 from typing import Any
 
 import nbformat
-from pillars_kernel.lectures.cells import is_private
+from pillars_kernel.lectures.cells import stated
+from pillars_kernel.lectures.private import public_cells, public_slide
 from pillars_kernel.lectures.script import DECK
 
 from book import sources
@@ -15,12 +16,13 @@ from book.contents import Page, loaded_files
 def for_download(notebook: Any) -> Any:
     """The notebook without its outputs, and without the cells whose code the page leaves out."""
     hidden = {"remove-cell", "remove-input", "remove_cell", "remove_input"}
-    notebook.cells = [cell for cell in notebook.cells if not hidden & set(cell.metadata.get("tags", []))]
-    notebook.cells = [cell for cell in notebook.cells if not is_private(cell)]
+    notebook.cells = [cell for cell in public_cells(notebook.cells) if not hidden & set(cell.metadata.get("tags", []))]
     notebook.metadata.pop(DECK, None)
     for cell in notebook.cells:
         if cell.cell_type == "code":
             cell.update(outputs=[], execution_count=None)
+        for slide in (it for it in stated(cell, "slides") if isinstance(it, dict)):
+            slide.update(public_slide(slide))
     return notebook
 
 

@@ -7,8 +7,7 @@ from typing import Any
 from urllib.parse import quote, unquote, urlsplit
 
 from docutils import nodes
-from pillars_kernel.lectures.script import text_in
-from pillars_kernel.lectures.text import resembles_private_marker
+from pillars_kernel.lectures.markers import marker_in_text
 from sphinx.util import logging
 from sphinx.util.osutil import relative_uri
 
@@ -95,8 +94,11 @@ def address_of(app: Any, name: str, written: str) -> str | None:
 
 
 def has_private_notes(file: Path) -> bool:
-    if file.match("slides/*.md") and file.is_file():
-        return any(map(resembles_private_marker, text_in(file).splitlines()))
+    # Our own guide explains private notes under that heading.
+    if file.suffix.lower() == ".md" and file.is_file() and file.parent != ROOT / "docs":
+        content = file.read_bytes()
+        encoding = "utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
+        return marker_in_text(content.decode(encoding, "replace")) is not None
     return file.name.endswith(".private.slides.html")
 
 

@@ -4,12 +4,13 @@ import html
 import json
 import re
 import shutil
+import sys
 from pathlib import Path
 from typing import Any
 
 import jinja2
 import nbformat
-from pillars_kernel.lectures.cells import is_private
+from pillars_kernel.lectures.private import public_cells
 
 from book import ROOT, BookError
 from book.boards import is_placeholder
@@ -62,7 +63,7 @@ def read(file: Path) -> Any:
 def prepared(page: Page) -> tuple[Any, str]:
     """The notebook with an anchor for each cell and with the tags that folds.py reads, and its title in Markdown."""
     notebook = read(page.source)
-    notebook.cells = [cell for cell in notebook.cells if not is_private(cell)]
+    notebook.cells = public_cells(notebook.cells, lambda it: print(f"{page.source}: WARNING: {it}", file=sys.stderr))
     first = next((cell.source for cell in notebook.cells if cell.cell_type == "markdown"), "")
     heading = re.match(r"\s*# +(.+)", first)
     title = heading[1] if heading else literal(page.source.stem)

@@ -287,6 +287,8 @@ class Lecturer(Reader):
             new_markdown_cell("```mermaid\nflowchart LR\n  client --> server\n```"),
             *(code(1, jupyter=flags), code(2, tags=tags), code(3, jupyter=flags, tags=tags), code(4)),
             new_markdown_cell("The exam asks about zebras.", metadata={"tags": ["private"]}),
+            new_markdown_cell("Stripes are public.\r\n\r\n### Private notes\r\nAsk about zebras."),
+            new_markdown_cell("Manes.", metadata={"pillars": {"slides": [{"title": "A", "text": "Private: zebras"}]}}),
             new_markdown_cell("Next week: [text](slides/week%202.md), [slides](week%202.private.slides.html)"),
         ]
         nbformat.write(new_notebook(cells=cells), own / "week 1.ipynb")
@@ -318,6 +320,8 @@ class Lecturer(Reader):
     def test_a_private_note_is_in_no_file(self):
         self.assertEqual([it for it in self.site.rglob("*.*") if it.is_file() and b" zebras" in it.read_bytes()], [])
         self.assertNotIn("zebra", (self.site / "searchindex.js").read_text())
+        for ending in ("html", "ipynb"):
+            self.assertIn("Stripes are public.", (self.site / f"notebooks/week-1.{ending}").read_text())
 
     def test_a_download_has_the_shared_files_that_its_notebook_loads(self):
         expect(self.open("notebooks/06-cap.html").get_by_role("link", name="06-cap.zip")).to_be_visible()

@@ -1,7 +1,6 @@
 """The parts of a cell, as slides and handouts need them."""
 
 import re
-from difflib import get_close_matches
 from typing import Any
 
 FENCE = re.compile(r"\s*(`{3,}|~{3,})(?!.*`)")
@@ -53,19 +52,6 @@ def headings(cell: Any) -> list[tuple[int, str]]:
 
 def has_tag(cell: Any, *tags: str) -> bool:
     return any(tag in cell.metadata.get("tags", []) for tag in tags)
-
-
-def says_private(label: str) -> bool:
-    """Whether a tag or a heading means "private" or "private notes", even with a slip of the pen."""
-    words = re.findall(r"[^\W_]+", label.lower())[:3]
-    others = set(words) - {"node", "nodes", "votes", "not"}
-    has_notes = get_close_matches("notes", others, cutoff=0.75)
-    return bool(get_close_matches("private", words, cutoff=0.8) and (len(words) == 1 or has_notes))
-
-
-def is_private(cell: Any) -> bool:
-    has_marker = cell.cell_type == "markdown" and re.match(r"(?im)[#*\s]*private notes?[* ]*([:.]|$)", cell.source)
-    return bool(has_marker) or any(says_private(str(tag)) for tag in cell.metadata.get("tags", []))
 
 
 def is_folded(cell: Any) -> bool:

@@ -7,7 +7,8 @@ from nbformat import from_dict
 from nbformat.v4 import new_code_cell
 
 from .automatic import with_types
-from .cells import headings, is_folded, is_private, sections, slide_type, stated
+from .cells import headings, is_folded, sections, slide_type, stated
+from .private import is_private, separated
 from .script import Beside, Script, Written
 from .slide import Slide, as_note, text_cell, typed, whole
 from .titles import label_of, title_of
@@ -16,8 +17,10 @@ from .titles import label_of, title_of
 class Deck:
     def __init__(self, cells: list[Any], name: str, beside: Beside | None = None, has_secrets: bool = False) -> None:
         """With `has_secrets`, the speaker gets the private notes too."""
+        self.warnings: list[str] = []
+        cells = separated(cells, self.warnings.append)
         self.script = Script(cells, beside or Beside())
-        self.warnings = [*self.script.mistakes, *self.script.outdated, *self.script.remarks]
+        self.warnings += [*self.script.mistakes, *self.script.outdated, *self.script.remarks]
         self.has_file = self.script.beside.deck is not None
         self.has_secrets = has_secrets
         self.slides: list[Slide] = []

@@ -14,12 +14,12 @@ from .cells import (
     headings,
     is_board,
     is_folded,
-    is_private,
     paragraphs,
     replace_cells,
     results,
 )
 from .places import Incomplete
+from .private import public_cells
 from .slide import text_cell
 
 # The bold words with which a problem begins.
@@ -34,7 +34,8 @@ class Handout(Preprocessor):
         if self.solutions not in ("end", "omit"):
             raise Incomplete(f"--Handout.solutions cannot be `{self.solutions}`: write `end` or `omit`")
         appendix = Appendix()
-        cells = [rest for cell in for_paper(notebook.cells) for rest in appendix.take_from(cell)]
+        public = public_cells(notebook.cells, self.log.warning)
+        cells = [rest for cell in for_paper(public) for rest in appendix.take_from(cell)]
         if appendix.hints:
             cells += [text_cell("## Hints"), *appendix.hints]
         if appendix.solutions and self.solutions == "end":
@@ -46,8 +47,6 @@ class Handout(Preprocessor):
 def for_paper(cells: list[Any]) -> list[Any]:
     kept, is_for_notebook = [], False
     for cell in cells:
-        if is_private(cell):
-            continue
         needs_screen = any(map(is_board, cell.get("outputs", []))) and not has_tag(cell, "exercise")
         if cell.cell_type == "markdown":
             cell.source = ON_SCREEN.sub("", cell.source)

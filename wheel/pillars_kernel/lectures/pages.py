@@ -10,9 +10,10 @@ from urllib.parse import unquote
 
 from nbconvert.preprocessors import Preprocessor
 
-from .cells import is_private, replace_cells
+from .cells import replace_cells
 from .deck import Deck
 from .places import required_node_modules
+from .private import public_cells
 from .script import Beside
 
 # Outputs that need a kernel or scripts from the network. A slider's figure is there without them.
@@ -50,7 +51,7 @@ class Page(Preprocessor):
         # Templates name a file from the folder above the one that has `node_modules`.
         resources["node_modules"] = "/".join(required_node_modules().parts[-2:])
         resources["licence_of"] = licence_of
-        notebook.cells = [cell for cell in notebook.cells if not is_private(cell)]
+        notebook.cells = self.shown(notebook.cells)
         for cell in notebook.cells:
             if cell.cell_type == "markdown":
                 cell.source = with_pictures(cell.source, Path(resources["metadata"].get("path", "")))
@@ -60,6 +61,9 @@ class Page(Preprocessor):
         # A page gets MathJax and Mermaid only if this needs them.
         resources["content"] = str([(cell.source, cell.get("outputs")) for cell in notebook.cells])
         return notebook, resources
+
+    def shown(self, cells: list[Any]) -> list[Any]:
+        return public_cells(cells, self.log.warning)
 
 
 class Stills(Page):
@@ -90,3 +94,7 @@ class Slides(Page):
         replace_cells(notebook, [cell for slide in deck.slides for cell in slide.as_cells()])
         resources["is_unfolded"] = True
         return super().preprocess(notebook, resources)
+
+    def shown(self, cells: list[Any]) -> list[Any]:
+        """The deck has left the private notes out, unless it is the speaker's own."""
+        return cells

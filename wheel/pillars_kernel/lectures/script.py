@@ -7,10 +7,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from .cells import is_private, sections, slide_type, stated
+from .cells import sections, slide_type, stated
 from .confirmation import confirmed, fingerprint
 from .edits import saved
 from .mistake import Mistake
+from .private import public_cells, public_slide
 from .quantities import grounds
 from .text import Entry, entries_in
 from .written import Content, cell_named, written
@@ -74,16 +75,17 @@ class Written:
 
 class Script:
     def __init__(self, cells: list[Any], beside: Beside) -> None:
-        self.cells = [cell for cell in cells if not is_private(cell)]
+        # A mistake or an outdated slide fails the check. A remark does not.
+        self.mistakes: list[str] = []
+        self.outdated: list[str] = []
+        self.remarks: list[str] = []
+
+        self.cells = public_cells(cells, self.remarks.append)
         self.beside = beside
         self.sections = {id(cell): section for section in sections(self.cells) for cell in section}
         self.slides: list[Written] = []
         self.confirmed: set[str] | None = None
         self.fingerprints: list[str] = []
-        # A mistake or an outdated slide fails the check. A remark does not.
-        self.mistakes: list[str] = []
-        self.outdated: list[str] = []
-        self.remarks: list[str] = []
 
         if beside.stranger:
             self.remarks.append(
@@ -124,7 +126,8 @@ class Script:
             if (kind := slide_type(carrier)) in ("skip", "notes"):
                 self.remarks.append(f'{entry.place} is not shown: the cell "{carrier.id}" has the slide type {kind}')
                 return
-            content = written(entry.keys, carrier, self.cells, self.beside.records, is_in_file=bool(entry.line))
+            keys = public_slide(entry.keys)
+            content = written(keys, carrier, self.cells, self.beside.records, is_in_file=bool(entry.line))
         except Mistake as mistake:
             self.mistakes.append(f"{entry.place} is left out: {mistake}")
             return

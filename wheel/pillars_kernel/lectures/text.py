@@ -5,8 +5,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from .cells import FENCE, HEADING, says_private
+from .cells import FENCE, HEADING
+from .markers import marker_in_text
 from .mistake import Mistake
+from .private import says_private
 
 SETTINGS = ("at", "cell", "edit", "from", "to", "mark", "quote", "output", "set", "step", "crop", "choices", "given")
 NOTES = re.compile(r"(?i)#+ *(?:(private)(?: notes?)?|notes?)[.:]?")
@@ -100,9 +102,10 @@ def uncommented(text: str, rest: Iterator[str], place: str) -> str:
 
 
 def resembles_private_marker(block: str) -> bool:
-    """A list, a table, code and the last word of a sentence do not."""
-    label = re.match(r"[#>\s]*(?:[*_(\[]+(?=\w))?(\w[^:*]*)", block)
-    return bool(label and says_private(label[1]) and not re.fullmatch(r"\s*[a-z]+[.,]\s*", block))
+    """A deck is stricter than a cell, because a false alarm only fails the check: "Private notes ask" counts."""
+    label = re.match(r"[#>\s]*(?:[*_(\[]+(?=\w))?((\w+)[^:*]*)", block)
+    is_labelled = label and all(map(says_private, label.groups())) and not re.fullmatch(r"\s*[a-z]+[.,]\s*", block)
+    return bool(is_labelled) or marker_in_text(block) is not None
 
 
 def entries_in(text: str, file: str) -> list[Entry]:
