@@ -79,6 +79,7 @@ impl Client {
                     .filter(|shown| shown.trim_end() != rest.replace("\\n", "\n"));
             }
             "says" => return Some(self.shown.clone()).filter(|shown| !shown.contains(rest)),
+            "lacks" => return Some(self.shown.clone()).filter(|shown| shown.contains(rest)),
             _ => {
                 let cell = Outlined {
                     id: verb.strip_suffix(':').unwrap().into(),

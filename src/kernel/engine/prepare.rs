@@ -31,6 +31,7 @@
 //! | a compiler that was started in advance reports an ambiguous name | `by_waiting` in `compiler.rs` |
 //! | later cells cannot write the type of a new variable, or the last expression never returns | `statements.rs` |
 //! | the cell leaves a type open, or settles one | `settle.rs` |
+//! | the cell has settled a type before, and has changed since | `session/notebook/settled.rs` |
 //! | the cell imports all names of a crate from `:dep`, which may replace standard ones | `definitions/imports.rs` |
 //! | the cell ran for more than 0.3 s, and is compiled again with optimisation; `:timing` does not count this run in the background | `interpreter/run.rs` |
 //! | a quick build has a static or a large stack frame, or the cell needs the optimised build from its start | `definitions/needs.rs`, `interpreter.rs` |
@@ -46,11 +47,12 @@ use crate::guards::end_guards;
 use crate::language::quoted;
 use crate::parse::{Item, Kind, Split, habits};
 use crate::session::SessionState;
-use crate::session::notebook::{Entry, Notebook, rerun::Rerun};
+use crate::session::notebook::{Entry, Inference, Notebook, rerun::Rerun};
 use crate::settle::{Plan, Settling};
 use crate::statements::{Job, Program, Rejection};
 use crate::step::Step;
 use crate::syntax::syntax_errors;
+use crate::variable::Variables;
 use pillars_jupyter::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -84,22 +86,33 @@ pub fn prepare(
     compiler: &Compiler,
 ) -> Result<Prepared, Box<Unprepared>> {
     let job = Job { parts, cell, compiler, withheld: &BTreeSet::new() };
-    let entry = Entry::new(parts, cell, session);
-    let mut known = Knowledge { rerun: entry.rerun(parts, session), notes: vec![], settling: None };
+    let mut entry = Entry::new(parts, cell, session);
+    let mut known = Knowledge {
+        rerun: entry.rerun(parts, session),
+        notes: vec![],
+        settling: None,
+        is_mismatch: false,
+    };
     let syntax =
         if parts.has_errors { syntax_errors(cell, &session.names(), compiler) } else { Ok(()) };
+    let is_malformed = syntax.is_err();
     let compiled = syntax.and_then(|()| known.compile(job, session));
+
+    let after = &|earlier: &[Step]| known.infer(job, earlier, session);
+    let inference = Inference { is_mismatch: known.is_mismatch, after };
     match compiled {
         Ok(mut prepared) => {
-            let program = prepared.plan.program.as_ref();
-            match program.filter(|_| prepared.plan.is_preliminary) {
+            let (earlier, settled) = prepared.plan.settled(session);
+            if prepared.plan.is_preliminary {
                 // The cell is compiled again after this program, and enters the notebook only then.
-                Some(program) => prepared.session.notebook.settle(&program.effect.bound),
-                None => {
-                    let (found, now) = (program.map(Program::findings), &prepared.session);
-                    prepared.session.notebook = entry.compiled(&known.rerun, found, session, now);
-                }
+                prepared.session.notebook.settle(earlier, &settled);
+            } else {
+                entry.settle(earlier, &settled);
+                let found = prepared.plan.program.as_ref().map(Program::findings);
+                prepared.session.notebook =
+                    entry.compiled(&known.rerun, found, inference, session, &prepared.session);
             }
+            prepared.plan.attribute(&settled, cell.number);
             prepared.notes.extend(old_types(parts, session, &prepared.session));
             Ok(prepared)
         }
@@ -112,7 +125,11 @@ pub fn prepare(
                     first.help.insert(0, hint.to_string());
                 }
             }
-            Err(Box::new(Unprepared { refusal, notebook: entry.refused(&known.rerun, session) }))
+
+            // No stale value can be the cause of a syntax error.
+            let mut notebook = entry.refused(&known.rerun, inference, session);
+            notebook.warning.take_if(|_| is_malformed);
+            Err(Box::new(Unprepared { refusal, notebook }))
         }
     }
 }
@@ -123,6 +140,8 @@ struct Knowledge {
     /// The messages about its definitions, and its steps, once the definitions have compiled.
     notes: Vec<String>,
     settling: Option<Settling>,
+    /// Whether it has been rejected because two types do not fit.
+    is_mismatch: bool,
 }
 
 impl Knowledge {
@@ -135,9 +154,18 @@ impl Knowledge {
                 Err(it) if it.is_of_code() && self.rerun.relax(&it.errors, session) => {
                     self.settling = None;
                 }
-                Err(rejection) => return Err(rejection.explained(job)),
+                Err(rejection) => {
+                    self.is_mismatch = rejection.is_mismatch;
+                    return Err(rejection.explained(job));
+                }
             }
         }
+    }
+
+    /// The variables that these steps of earlier cells would bind if the cell settled their types.
+    fn infer(&self, job: Job, earlier: &[Step], session: &SessionState) -> Option<Variables> {
+        let job = Job { withheld: &self.rerun.withheld_names(session, job.parts), ..job };
+        self.settling.as_ref()?.infer(job, earlier)
     }
 
     /// One round. Returns `None` if it has brought a new fact.

@@ -5,8 +5,9 @@ use crate::parse::Form;
 use crate::session::recipes::{defaults, take_recipes};
 use crate::session::{Ended, SessionState};
 use crate::statements::{Draft, Job, Program, Rejection};
-use crate::step::{Step, free_names};
-use crate::variable::Variable;
+use crate::step::{Chunk, Step, free_names};
+use crate::variable::{Variable, Variables};
+use pillars_jupyter::CellNumber;
 use std::collections::BTreeSet;
 
 /// What is to be done for a cell's steps.
@@ -18,11 +19,55 @@ pub struct Plan {
     pub is_preliminary: bool,
     /// The message about statements that wait, and whether they would do more than bind variables.
     pub waiting: Option<(String, bool)>,
+    /// The steps of earlier cells that the program runs, with the types that this cell needs.
+    earlier: Vec<Step>,
 }
 
 impl Plan {
     fn before_cell(program: Program) -> Self {
-        Self { program: Some(program), is_preliminary: true, waiting: None }
+        // The last step is the hint.
+        let earlier = program.effect.steps.split_last().map_or(vec![], |(_, it)| it.to_vec());
+        Self { program: Some(program), is_preliminary: true, waiting: None, earlier }
+    }
+
+    /// The steps of earlier cells that the program runs, and those of their variables that get new types by it.
+    pub fn settled(&self, session: &SessionState) -> (&[Step], Variables) {
+        let Some(Program { effect, is_repeated, .. }) = &self.program else {
+            return (&[], Variables::new());
+        };
+        let is_settled = |name: &String, new: &mut Variable| {
+            let old = session.variables.get(name).filter(|_| *is_repeated);
+            self.earlier_cell(name).is_some()
+                && old.is_none_or(|old| old.type_name != new.type_name)
+        };
+        let mut variables = effect.bound.clone();
+        variables.retain(is_settled);
+        (&self.earlier, variables)
+    }
+
+    /// Records that the variables of earlier steps belong to the cells of their `let`s, which is where messages must send the
+    /// user, and that the cell `by` has `settled` the types of some.
+    pub fn attribute(&mut self, settled: &Variables, by: CellNumber) {
+        let names = self.earlier.iter().flat_map(Step::names);
+        let cells: Vec<_> =
+            names.filter_map(|it| Some((it.clone(), self.earlier_cell(it)?))).collect();
+        let Some(program) = &mut self.program else { return };
+        for (name, cell) in cells {
+            if let Some(variable) = program.effect.bound.get_mut(&name) {
+                variable.cell = cell;
+                variable.settled_by = settled.contains_key(&name).then_some(by);
+            }
+        }
+    }
+
+    /// The cell of the last step that binds this name, if that is one of the earlier steps.
+    fn earlier_cell(&self, name: &String) -> Option<CellNumber> {
+        let steps = &self.program.as_ref()?.effect.steps;
+        let at = steps.iter().rposition(|step| step.names().any(|it| it == name))?;
+        match self.earlier.get(at)?.chunks.first()? {
+            Chunk::Own(cell, _) => Some(*cell),
+            _ => None,
+        }
     }
 }
 
@@ -122,6 +167,10 @@ impl Settling {
                 self.stage = Stage::Search(rejection, recipe.len());
                 self.draft = Draft::new(job, [recipe, self.running()].concat(), session);
             }
+            // The errors that other types would remove are not the user's.
+            (Stage::Numbers(rejection, _), Err(other)) if other.is_part_of(&rejection) => {
+                return Err(other);
+            }
             (Stage::Numbers(rejection, _), _) => return Err(rejection),
             (Stage::Search(rejection, recipe), found) => {
                 match found.err().and_then(|it| it.unsettled?.checked_sub(recipe)) {
@@ -131,6 +180,16 @@ impl Settling {
             }
         }
         Ok(None)
+    }
+
+    /// The variables that these steps of earlier cells would bind if this cell settled their types. Nothing runs.
+    pub fn infer(&self, job: Job, earlier: &[Step]) -> Option<Variables> {
+        let mut draft = Draft::new(job, hinted(earlier, &self.running()), self.session.clone());
+        loop {
+            if let Some(program) = draft.attempt(job).ok()? {
+                return Some(program.effect.bound);
+            }
+        }
     }
 
     /// The indices of the steps that do not wait.
@@ -227,8 +286,15 @@ impl Settling {
                 false => unbind(&mut session.waiting, &step.names().collect()),
             }
         }
-        let waiting = self.message.take();
-        Ok(Some((session, Plan { program: Some(program), is_preliminary: false, waiting })))
+
+        // A declared variable gets its type with its value, so the notebook counts that as a change anyway.
+        let waited = self.runs().into_iter().filter(|at| *at < self.own);
+        let mut earlier: Vec<Step> = waited.map(|at| self.steps[at].clone()).collect();
+        if earlier.iter().any(is_declaration) {
+            earlier.clear();
+        }
+        let (program, waiting) = (Some(program), self.message.take());
+        Ok(Some((session, Plan { program, is_preliminary: false, waiting, earlier })))
     }
 }
 

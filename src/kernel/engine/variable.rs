@@ -16,6 +16,8 @@ pub struct Variable {
     pub id: Id,
     /// The cell that bound it.
     pub cell: CellNumber,
+    /// The later cell that has settled its type, if one has.
+    pub settled_by: Option<CellNumber>,
     /// What later programs must know about it.
     pub nature: Nature,
     /// The fields that have been moved out of it, such as `user.name`.

@@ -1,5 +1,6 @@
 //! Facts about the code of cells that are needed to join them into one program.
 
+use super::captures::captured;
 use super::nesting::parse_file;
 use super::source::parse;
 use super::tokens::tokens;
@@ -7,6 +8,7 @@ use super::{Mentions, awaits_outside_async};
 use ra_ap_syntax::ast::{self, AstNode, HasModuleItem, HasName};
 use ra_ap_syntax::{Edition, SyntaxElement, SyntaxKind, T};
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 /// An `impl` block, taken apart.
 #[derive(Clone, Debug)]
@@ -62,13 +64,35 @@ pub fn names(code: &str) -> BTreeSet<String> {
     for (kind, range) in tokens(code) {
         let text = &code[range];
         if kind == SyntaxKind::STRING {
-            let holes = text.split('{').skip(1).filter_map(|rest| rest.split('}').next());
-            names.extend(holes.flat_map(super::words));
+            names.extend(captured(text));
         } else if kind.is_any_identifier() {
             names.insert(text.to_owned());
         }
     }
     names
+}
+
+/// The tokens of some code without its comments and without the values of its literals. With another shape, the compiler
+/// may infer other types.
+pub fn shape(code: &str) -> String {
+    const SUFFIXES: &str = "f32 f64 i8 i16 i32 i64 i128 isize u8 u16 u32 u64 u128 usize";
+    let tokens = tokens(code);
+    let part = |(at, (kind, range)): (usize, &(SyntaxKind, Range<usize>))| {
+        let text = &code[range.clone()];
+        // The number in `pair.0` is the name of a field.
+        let before = |by: usize| at.checked_sub(by).map(|at| tokens[at].0);
+        let is_field = before(1) == Some(T![.]) && before(2) != Some(T![.]);
+        match kind {
+            SyntaxKind::COMMENT => None,
+            _ if kind.is_literal() && !is_field => {
+                let suffix = SUFFIXES.split(' ').find(|it| text.ends_with(it));
+                Some(format!("{kind:?}{} ", suffix.unwrap_or_default()))
+            }
+            T![true] | T![false] => Some("true ".to_owned()),
+            _ => Some(format!("{text} ")),
+        }
+    };
+    tokens.iter().enumerate().filter_map(part).collect()
 }
 
 /// The tokens of some code without its comments. Two texts with the same tokens mean the same.

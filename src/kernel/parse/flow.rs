@@ -1,5 +1,7 @@
 //! Which names a statement reads. The engine learns from this what a value was made from. No decision about memory rests on it.
 
+use super::captures::captured_by;
+use super::code;
 use super::methods::{MethodCall, method_calls};
 use super::outline::tokens;
 use ra_ap_syntax::ast::{self, AstNode};
@@ -14,6 +16,8 @@ const READS: [&str; 6] = ["borrow", "get", "is_empty", "len", "load", "read"];
 pub struct Flow {
     /// Its tokens, without comments.
     pub tokens: String,
+    /// The same without the values of literals.
+    pub shape: String,
     /// The names that it uses, without its own local variables and the names of fields.
     pub reads: BTreeSet<String>,
     /// Those that it uses in another way than by a standard method that only reads, as in `count.get()`.
@@ -34,8 +38,10 @@ impl Flow {
         let text = |at: Option<usize>| at.and_then(|at| all.get(at)).map_or("", |it| it.text());
         let locals = locals(node);
         let value = ast::LetStmt::cast(node.clone()).and_then(|it| it.initializer());
+        let tokens = tokens(node, &|_| false);
         let mut flow = Self {
-            tokens: tokens(node, &|_| false),
+            shape: code::shape(&tokens),
+            tokens,
             methods: method_calls(node),
             is_closure: matches!(value, Some(ast::Expr::ClosureExpr(_))),
             ..Self::default()
@@ -48,11 +54,7 @@ impl Flow {
                     |scope: &SyntaxNode| scope.text_range().contains_range(token.text_range());
                 !locals.iter().any(|(own, scope)| own == name && is_there(scope))
             };
-            if token.kind() == SyntaxKind::STRING {
-                let formatted =
-                    token.text().split('{').skip(1).filter_map(|it| it.split('}').next());
-                flow.reads.extend(formatted.flat_map(super::words).filter(is_outer));
-            }
+            flow.reads.extend(captured_by(token).into_iter().filter(is_outer));
             if !token.kind().is_any_identifier() {
                 continue;
             }
@@ -81,17 +83,19 @@ impl Flow {
     /// Adds the flow of a further part of the statement.
     pub(crate) fn extend(&mut self, part: Self) {
         self.tokens.push_str(&part.tokens);
+        self.shape.push_str(&part.shape);
         self.reads.extend(part.reads);
         self.touches.extend(part.touches);
         self.calls.extend(part.calls);
         self.methods.extend(part.methods);
     }
 
-    /// The flow of a text that has not been parsed: it may use each of its words in any way.
+    /// The flow of a text that has not been parsed: it may use each of its names in any way.
     pub(crate) fn of_words(text: &str) -> Self {
-        let all: BTreeSet<String> = super::words(text).into_iter().collect();
+        let all = code::names(text);
         Self {
-            tokens: text.to_owned(),
+            tokens: code::plain(text).join(" "),
+            shape: code::shape(text),
             reads: all.clone(),
             touches: all.clone(),
             calls: all,

@@ -5,6 +5,7 @@ pub mod allocator;
 mod attributes;
 pub mod bindings;
 pub mod brackets;
+pub mod captures;
 pub mod code;
 pub mod directives;
 pub mod failures;

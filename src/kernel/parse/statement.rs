@@ -1,6 +1,7 @@
 //! One statement at the top level of a cell, and what its syntax tells about variables.
 
 use super::bindings::{Binding, bound};
+use super::captures::captured;
 use super::flow::Flow;
 use super::source::{Piece, words};
 use ra_ap_syntax::ast::{self, AstNode, HasAttrs};
@@ -89,8 +90,7 @@ impl Statement {
         for (at, token) in tokens.iter().enumerate() {
             let word = token.text();
             if token.kind() == SyntaxKind::STRING {
-                let formatted = word.split('{').skip(1).filter_map(|it| it.split('}').next());
-                uses.extend(formatted.flat_map(words));
+                uses.extend(captured(word));
             }
             // Some names, such as `gen` and `raw`, are keywords only in certain places.
             if !token.kind().is_any_identifier()

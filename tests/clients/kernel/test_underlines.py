@@ -3,7 +3,9 @@
 import os
 
 import pytest
-from front_end import ask_for_check, kernel, outdated, outputs, underlines
+from front_end import ask_for_check, kernel, needed_by, outdated, outputs, underlines
+from jupyter_client.blocking import BlockingKernelClient
+from nbformat import NotebookNode
 from nbformat.v4 import new_code_cell
 
 pytestmark = pytest.mark.run
@@ -77,6 +79,25 @@ def test_an_assignment_in_place_of_a_let_gets_one_message(client):
     outputs(client, *typed(client, "let threads = 25;"))
     shown = outputs(client, *typed(client, "threads = 34;"))
     assert "cannot find value `threads`" in shown and "stale" not in shown
+
+
+def test_help_names_no_path_of_the_kernels_prelude(client: BlockingKernelClient) -> None:
+    (error,) = underlines(client, *typed(client, "let best: Option<u8> = 1;"))
+    assert "Some(" in error["help"][0] and "pillars::" not in str(error)
+
+
+def test_a_type_that_an_edit_has_unsettled_is_not_underlined(client: BlockingKernelClient) -> None:
+    def notebook(of: str, last: str = "quorum(n)") -> list[NotebookNode]:
+        return typed(client, "let n = 5;", f"fn quorum(n: {of}) -> {of} {{ n / 2 + 1 }}", last)
+
+    assert [outputs(client, cell) for cell in notebook("u32")] == ["", "", "3"]
+    (error,) = underlines(client, notebook("usize", "quorum(n) + missing")[-1])
+    assert "`missing`" in error["message"]
+
+    cells = notebook("usize")
+    assert underlines(client, cells[-1]) == []
+    assert needed_by(client, cells[-1]) == [cell.id for cell in cells]
+    assert [outputs(client, cell) for cell in cells] == ["", "", "3"]
 
 
 def test_a_hub_switches_it_off():

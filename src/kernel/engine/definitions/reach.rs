@@ -46,8 +46,9 @@ impl Mentioned {
 #[derive(Debug, Default)]
 pub struct Reach {
     pub units: BTreeMap<Digest, Arc<Unit>>,
-    /// A digest of their texts.
+    /// A digest of their texts, and one of the signatures of those that the code names itself.
     pub texts: Digest,
+    pub signatures: Digest,
     /// The names of the types and traits among them.
     pub types: BTreeSet<String>,
     /// The names of those that may have statics, each with whether only the code itself names them.
@@ -90,7 +91,10 @@ impl Definitions {
                 matters
             }));
             if reached.len() == count {
-                return Reach::of(&reached);
+                return Reach {
+                    signatures: signatures(&reached, mentioned),
+                    ..Reach::of(&reached)
+                };
             }
         }
     }
@@ -125,6 +129,16 @@ impl Definitions {
         let formats = |word| search.words.contains(word) || search.calls.contains(word);
         is_met && (!only_formats || search.formats || FORMATS.iter().any(formats))
     }
+}
+
+/// A digest of the signatures among the `reached` units that can demand a type of the code. A function that only the body of
+/// another calls cannot.
+fn signatures(reached: &[(&Definition, &Arc<Unit>)], mentioned: &Mentioned) -> Digest {
+    let can_demand = |(of, unit): &&(&Definition, &Arc<Unit>)| {
+        let is_function = of.item.kind == Kind::Function || of.is_inherent();
+        !is_function || mentioned.words.contains(&unit.name) || mentioned.calls.contains(&unit.name)
+    };
+    digest(BTreeSet::from_iter(reached.iter().filter(can_demand).map(|(_, unit)| unit.signature)))
 }
 
 impl Reach {

@@ -1,5 +1,6 @@
 //! Facts about a definition, read from its syntax tree.
 
+use crate::parse::captures::captured_by;
 use crate::parse::items::{given, macros, own_name};
 use crate::parse::words;
 use ra_ap_syntax::ast::{self, AstNode, HasGenericParams, HasModuleItem, HasName};
@@ -17,7 +18,7 @@ fn tokens(file: &SourceFile) -> Vec<SyntaxToken> {
 }
 
 /// The words that can be names of other definitions. Comments, fields and methods do not count; of string literals only the
-/// names between braces do.
+/// names that a format string captures do.
 pub fn named(file: &SourceFile) -> BTreeSet<String> {
     let mut tokens = tokens(file);
     tokens.retain(|token| !token.kind().is_trivia());
@@ -29,10 +30,7 @@ pub fn named(file: &SourceFile) -> BTreeSet<String> {
         is(at) && !is(next)
     };
     let of = |(at, token): (usize, &SyntaxToken)| match token.kind() {
-        SyntaxKind::STRING => {
-            let formatted = token.text().split('{').skip(1).filter_map(|it| it.split('}').next());
-            formatted.flat_map(words).collect()
-        }
+        kind if kind.is_literal() => captured_by(token),
         _ if is_one(at.checked_sub(1), at.checked_sub(2), SyntaxKind::DOT) => vec![],
         _ if is_one(Some(at + 1), Some(at + 2), SyntaxKind::COLON)
             && token.text().starts_with(char::is_lowercase) =>

@@ -24,6 +24,8 @@ pub struct Unit {
     pub key: String,
     /// The digest of its text, without comments.
     pub digest: Digest,
+    /// The digest of the part of its text that matters to the types of its users.
+    pub signature: Digest,
     pub is_import: bool,
     /// The names that it defines, also inside of it.
     pub gives: BTreeSet<String>,

@@ -5,7 +5,7 @@ pub use super::reach::{Mentioned, Reach};
 use super::text::{derived, form_of, parse};
 pub use super::unit::{Digest, Unit, digest};
 use super::{Definitions, Pinned};
-use crate::parse::{Item, Kind};
+use crate::parse::{Item, Kind, code};
 use pillars_jupyter::CellNumber;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -60,6 +60,7 @@ impl Definition {
     }
 
     fn as_unit(&self, name: String) -> Unit {
+        let signature = digest(code::shape(&self.outline.signature));
         let digest = digest(form_of(&parse(&self.item.piece.text)));
         let names = self.names().into_iter().chain(&self.inner).chain(&self.methods);
         let gives = names.cloned().collect();
@@ -68,6 +69,7 @@ impl Definition {
             name,
             key,
             digest,
+            signature,
             is_import: self.item.kind == Kind::Import,
             gives,
             words: self.words.clone(),

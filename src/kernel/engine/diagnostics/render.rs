@@ -26,6 +26,12 @@ struct Span<'a> {
 /// The compiler names `Some` and the like by their path in the prelude of cells.
 const PRELUDE: &str = "pillars::scope::";
 
+/// The error without that path, in its message as well as in its labels, notes and suggestions.
+fn without_prelude(report: &Diagnostic) -> Diagnostic {
+    let json = serde_json::to_string(report).unwrap_or_default().replace(PRELUDE, "");
+    serde_json::from_str(&json).unwrap_or_else(|_| report.clone())
+}
+
 /// The error in one line: its message, its code and its place.
 pub fn headline(report: &Diagnostic, lines: &Lines) -> String {
     let mut headline = report.message.lines().next().unwrap_or_default().replace(PRELUDE, "");
@@ -41,8 +47,7 @@ pub fn headline(report: &Diagnostic, lines: &Lines) -> String {
 
 /// The error as text, as rustc would write it for the cell.
 pub fn rendered(report: &Diagnostic, lines: &Lines, cell: &Cell) -> String {
-    let json = serde_json::to_string(report).unwrap_or_default().replace(PRELUDE, "");
-    let report: &Diagnostic = &serde_json::from_str(&json).unwrap_or_else(|_| report.clone());
+    let report = &without_prelude(report);
     let mut title = Level::ERROR.primary_title(&report.message);
     if let Some(code) = &report.code {
         title = title.id(&code.code);
@@ -74,6 +79,7 @@ pub fn rendered(report: &Diagnostic, lines: &Lines, cell: &Cell) -> String {
 
 /// The place of an error in the cell, if it has one there, with the compiler's words.
 pub fn underline(report: &Diagnostic, lines: &Lines, cell: &Cell) -> Option<Underline> {
+    let report = &without_prelude(report);
     let span = spans(report, lines).into_iter().find(|it| {
         it.is_primary && matches!(it.place, Place::Cell(number, _) if number == cell.number)
     })?;
@@ -99,7 +105,7 @@ pub fn underline(report: &Diagnostic, lines: &Lines, cell: &Cell) -> Option<Unde
             None => help.message.clone(),
         }
     });
-    Some(Underline { from, to, message: message.replace(PRELUDE, ""), help: help.collect() })
+    Some(Underline { from, to, message, help: help.collect() })
 }
 
 /// Rewrites `--> cell 3:2:7` as `--> cell 3, line 2`.

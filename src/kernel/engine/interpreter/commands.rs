@@ -183,7 +183,7 @@ impl Rust {
         let Some(Started { compiler, .. }) = &self.started else { return Ok(()) };
         let cell = Cell { code: format!("let {ASKED} = {expression};"), number: self.cell_number };
         let session = SessionState { run: self.runs + 1, ..self.session.clone() };
-        let Plan { program, is_preliminary, waiting } =
+        let Plan { program, is_preliminary, waiting, .. } =
             prepare(&split(&cell.code), &cell, &session, compiler)
                 .map_err(|it| it.refusal.error)?
                 .plan;

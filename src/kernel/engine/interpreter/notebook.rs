@@ -2,7 +2,7 @@
 
 use super::Rust;
 use crate::parse::Split;
-use crate::session::notebook::{Entry, Text};
+use crate::session::notebook::{Entry, Inference, Text};
 use pillars_jupyter::{Cell, CellError, CellIo};
 
 impl Rust {
@@ -34,7 +34,8 @@ impl Rust {
         let entry = Entry::new(parts, cell, &self.session);
         let Some(id) = self.session.notebook.end() else { return };
         if !self.session.notebook.has_run(&id, cell.number) {
-            self.session.notebook = entry.refused(&Default::default(), &self.session);
+            self.session.notebook =
+                entry.refused(&Default::default(), Inference::NONE, &self.session);
             self.session.notebook.end();
             self.session.notebook.warning = None;
         }

@@ -17,19 +17,21 @@ mod making;
 mod outputs;
 mod refresh;
 pub mod rerun;
+mod settled;
 mod stale;
 mod text;
 mod warning;
 
-use crate::definitions::Definitions;
 use crate::definitions::units::{Digest, digest};
 use crate::language::gone;
 use crate::session::{Ended, SessionState};
-use crate::variable::{Variable, Variables};
+use crate::variable::Variable;
 pub use entry::Entry;
 use making::{Making, Memo, Played, Values};
 use outputs::Outputs;
 use pillars_jupyter::{CellId, CellNumber, Outlined};
+pub use settled::Inference;
+use settled::Settlement;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 pub use text::{Findings, Text};
@@ -53,8 +55,8 @@ pub struct Notebook {
     known: Arc<BTreeMap<(Digest, CellId), Arc<Known>>>,
     /// The cell that has last compiled each unit.
     compiled: Arc<BTreeMap<Digest, CellId>>,
-    /// For variables whose type a later cell has settled: that cell, and the type.
-    settled: BTreeMap<String, (CellId, String)>,
+    /// The types that later cells have settled, the oldest first.
+    settlements: Vec<Settlement>,
     /// For each name whose displacement has been reported: the runs of the displaced and the displacing cell.
     reported: BTreeMap<String, (CellNumber, CellNumber)>,
     /// The cells whose next runs get nothing that a run from top to bottom would not give them.
@@ -157,6 +159,7 @@ impl Notebook {
         };
         self.places = cells.iter().filter(|cell| seen.insert(&cell.id)).map(place).collect();
         self.reload(parse);
+        self.follow_moves();
 
         if !std::mem::replace(&mut self.has_outline, true) {
             let saved = self.places.iter().filter(|place| !self.runs.contains_key(&place.id));
@@ -239,12 +242,7 @@ impl Notebook {
     /// The notebook of a session without variables and definitions. Only an outline keeps the outputs' origins known.
     pub fn cleared(&self) -> Self {
         match self.has_outline() {
-            true => Self {
-                values: Values::new(),
-                compiled: Arc::default(),
-                settled: BTreeMap::new(),
-                ..self.clone()
-            },
+            true => Self { values: Values::new(), compiled: Arc::default(), ..self.clone() },
             false => Self::default(),
         }
     }
@@ -252,17 +250,6 @@ impl Notebook {
     /// Whether the running cell has compiled, and differs from its earlier text.
     pub fn is_edit(&self) -> bool {
         self.ending.as_ref().is_some_and(|ending| ending.is_edit)
-    }
-
-    /// Records that the running cell has settled the types of these earlier variables.
-    pub fn settle(&mut self, variables: &Variables) {
-        let Some((id, _)) = &self.running else { return };
-        for (name, variable) in variables {
-            // Any other type might be outdated when the variable's cell runs again.
-            if !variable.is_tied() && Definitions::crates_of(&variable.type_name).is_empty() {
-                self.settled.insert(name.clone(), (id.clone(), variable.written_type()));
-            }
-        }
     }
 
     /// Whether this run is the latest of a cell that has left the outline.

@@ -7,6 +7,7 @@ use crate::compiler::diagnostic::{Diagnostic, has_code};
 use crate::compiler::{Compile as _, Failure, Source};
 use crate::definitions::Refused;
 use crate::errors::{Refusal, refusal};
+use crate::mir_types::without_paths;
 use pillars_jupyter::CellError;
 use std::collections::BTreeSet;
 
@@ -48,18 +49,28 @@ impl Rejection {
         self.is_mismatch || !self.errors.is_empty()
     }
 
+    /// Whether its errors are some, but not all, of those of another rejection.
+    pub fn is_part_of(&self, other: &Self) -> bool {
+        let is_shared =
+            |error: &Diagnostic| other.errors.iter().any(|it| it.message == error.message);
+        (1..other.errors.len()).contains(&self.errors.len()) && self.errors.iter().all(is_shared)
+    }
+
     /// The message for the user.
     pub fn explained(self, job: Job) -> Refusal {
         match self.of {
             Ok(Draft { session, steps, facts, .. }) => Attempt::new(job, &steps, &session, facts)
-                .map_or_else(|refusal| refusal, |attempt| attempt.explain(self.errors)),
+                .map_or_else(
+                    |refusal| refusal,
+                    |attempt| attempt.explain(self.errors, self.is_mismatch),
+                ),
             Err(refusal) => refusal,
         }
     }
 }
 
 impl Attempt<'_> {
-    fn explain(&self, errors: Vec<Diagnostic>) -> Refusal {
+    fn explain(&self, errors: Vec<Diagnostic>, is_mismatch: bool) -> Refusal {
         let layout = Layout::new(self.steps, self.session, &self.facts);
         let (compiled, written) = (self.text(&layout, false), self.text(&layout, true));
         let source = self.source(&layout, &compiled);
@@ -96,6 +107,14 @@ impl Attempt<'_> {
             let older = self.session.definitions.older_name(&variable.type_name);
             error.traceback.extend(older.map(|of| format!(
                 "help: `{name}` still has the old version of the type `{of}`; run the cell that defined it again"
+            )));
+            let of = without_paths(&variable.type_name);
+            let names_type = |it: &Diagnostic| it.says(&format!("`{of}`"));
+            let settler =
+                variable.settled_by.filter(|_| is_mismatch && diagnostics.iter().any(names_type));
+            error.traceback.extend(settler.map(|by| format!(
+                "help: `{name}` has the type `{of}` because cell {by} needed that; if that code has changed since, run cell {} again",
+                variable.cell
             )));
             let is_blamed = |hole: &&String| {
                 diagnostics

@@ -2,10 +2,13 @@
 
 use super::making::{Values, Visible};
 use super::rerun::Rerun;
+use super::settled::Inference;
 use super::text::{Findings, Text};
 use super::{Ending, Notebook, Place, Run};
 use crate::parse::Split;
 use crate::session::SessionState;
+use crate::step::Step;
+use crate::variable::Variables;
 use pillars_jupyter::{Cell, CellId, CellNumber};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -45,17 +48,24 @@ impl Entry {
         self.at.map(|at| Rerun::of(&self.notebook, at, parts, session)).unwrap_or_default()
     }
 
+    /// Records that the cell's own program settles the types of these variables, which the earlier `steps` make.
+    pub fn settle(&mut self, steps: &[Step], variables: &Variables) {
+        self.notebook.settle(steps, variables);
+    }
+
     /// The notebook after the cell has compiled. `now` has the cell's definitions, and `before` the variables.
     pub fn compiled(
         mut self,
         rerun: &Rerun,
         found: Option<Findings>,
+        inference: Inference,
         before: &SessionState,
         now: &SessionState,
     ) -> Notebook {
         let Some(text) = self.text.take() else { return self.notebook };
         let text = Arc::new(Text::clone(&text).with_statics(&now.definitions));
         let (id, notebook) = (self.id(), &mut self.notebook);
+        notebook.unsettle(&id, found.map_or(&Variables::new(), |found| found.bound));
         let known = found.map(|found| text.known(found, now)).unwrap_or_default();
         let known = known.into_iter().map(|(tokens, it)| ((tokens, id.clone()), Arc::new(it)));
         Arc::make_mut(&mut notebook.known).extend(known);
@@ -74,8 +84,7 @@ impl Entry {
         let mut values = notebook.values.clone();
         values.retain(|name, _| !rerun.hidden.contains(name));
         let (gone, number) = (self.left_behind(&text), self.number);
-        let (mut notebook, played) = self.enter(text, true, &values, rerun, now);
-        notebook.settled.retain(|name, (by, _)| *by != id || played.inputs.contains_key(name));
+        let (mut notebook, played) = self.enter(text, true, inference, &values, rerun, now);
         // With an outline, the margin has shown that since the edit was typed.
         let stale = (is_edit && !notebook.has_outline()).then(|| before.stale_variables());
         notebook.ending = Some(Arc::new(Ending { number, played, gone, is_edit, stale }));
@@ -83,19 +92,22 @@ impl Entry {
     }
 
     /// The notebook after the cell has failed to compile. What it defined before is then from an outdated text.
-    pub fn refused(mut self, rerun: &Rerun, session: &SessionState) -> Notebook {
+    pub fn refused(
+        mut self,
+        rerun: &Rerun,
+        inference: Inference,
+        session: &SessionState,
+    ) -> Notebook {
         let Some(text) = self.text.take().filter(|_| self.at.is_some()) else {
             return self.notebook;
         };
-        let id = self.id();
-        self.notebook.settled.retain(|_, (by, _)| *by != id);
         let mut values = self.notebook.values.clone();
         values.retain(|name, making| !rerun.hidden.contains(name) && session.has_value(making));
         let mut session = session.clone();
         session.definitions.assume(&text.written);
         let mut rerun = rerun.clone();
         rerun.withheld.extend(&rerun.replacing.leftovers);
-        self.enter(text, false, &values, &rerun, &session).0
+        self.enter(text, false, inference, &values, &rerun, &session).0
     }
 
     /// The cell's id; empty for code from elsewhere.
@@ -123,14 +135,23 @@ impl Entry {
         self,
         text: Arc<Text>,
         has_compiled: bool,
+        inference: Inference,
         values: &Values,
         rerun: &Rerun,
         session: &SessionState,
     ) -> (Notebook, Arc<super::Played>) {
         let (id, Self { mut notebook, number, at, .. }) = (self.id(), self);
         let visible = Visible::new(&session.definitions, &rerun.withheld);
-        let mut played = notebook.play(&id, &text, values, &visible);
+        let play = |notebook: &Notebook| {
+            let types = at.map(|at| notebook.present_types(at, &session.variables));
+            notebook.play(&id, &text, values, &visible, &types.unwrap_or_default())
+        };
+        let mut played = play(&notebook);
         let Some(at) = at else { return (notebook, Arc::new(played)) };
+        if notebook.review(at, &played, has_compiled, inference) {
+            played = play(&notebook);
+        }
+
         let previous = notebook.runs.get(&id);
         let is_as_before = match previous {
             Some(run) => run.played.shown(false) == played.shown(false),

@@ -2,6 +2,7 @@
 //! differs from the expected one.
 
 use super::making::{Played, Values, Visible};
+use super::settled::Types;
 use super::{Notebook, Place};
 use crate::definitions::Definitions;
 use crate::definitions::units::{Digest, digest};
@@ -20,12 +21,32 @@ pub struct Expected {
 impl Notebook {
     /// Plays these cells from top to bottom.
     pub(super) fn expected(&self, places: &[Place]) -> Vec<Expected> {
+        self.expected_in(places, places.len())
+    }
+
+    /// Plays the notebook from its top to the cell at `at`.
+    pub(super) fn expected_until(&self, at: usize) -> Vec<Expected> {
+        self.expected_in(&self.places, at + 1)
+    }
+
+    /// Plays the first `count` of these cells. The others matter too, because they may have settled types.
+    pub(super) fn expected_in(&self, places: &[Place], count: usize) -> Vec<Expected> {
+        let doubts = self.in_doubt(places);
+        self.played_in_order(&places[..count], &|at| self.expected_types(&places[..=at], &doubts))
+    }
+
+    /// Plays these cells, each with the settled types that `types` gives for its position.
+    pub(super) fn played_in_order(
+        &self,
+        places: &[Place],
+        types: &dyn Fn(usize) -> Types,
+    ) -> Vec<Expected> {
         let (mut values, mut definitions) = (Values::new(), Arc::<Definitions>::default());
         // Digests of all that the next cell's play and its definitions depend on.
         let (mut above, mut defined) = (0, 0);
         let mut code = 0;
-        let play = |place: &Place| {
-            let text = self.text(place);
+        let play = |(at, place): (usize, &Place)| {
+            let (text, types) = (self.text(place), types(at));
             if text.clears() {
                 (values, definitions, defined) = Default::default();
             }
@@ -41,10 +62,11 @@ impl Notebook {
             let statements =
                 Vec::from_iter(text.statements.iter().map(|(it, of)| (it, of.binds.len())));
             let known = self.known(&place.id, text);
-            above =
-                digest((above, defined, &place.id, text.tokens, statements, &text.statics, known));
+            let own = (&place.id, text.tokens, statements, &text.statics, known, &types);
+            above = digest((above, defined, own));
             let played = self.memo.plays.get(above, || {
-                self.play(&place.id, text, &values, &Visible::new(&definitions, &BTreeSet::new()))
+                let all = BTreeSet::new();
+                self.play(&place.id, text, &values, &Visible::new(&definitions, &all), &types)
             });
             text.hides.iter().for_each(|name| drop(values.remove(name)));
             values.extend(played.made.clone());
@@ -53,7 +75,7 @@ impl Notebook {
             }
             Expected { played, definitions: definitions.clone(), code }
         };
-        places.iter().map(play).collect()
+        places.iter().enumerate().map(play).collect()
     }
 
     /// The last cell above `at` whose text has this unit.

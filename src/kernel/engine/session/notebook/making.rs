@@ -9,6 +9,7 @@
 //! compiler, which reports each `mut` that a program does not need.
 
 use super::Notebook;
+use super::settled::{Key, Types};
 use super::text::{Class, Known, TEST, Text};
 use crate::definitions::Definitions;
 use crate::definitions::units::{Digest, Mentioned, Reach, Unit, digest};
@@ -52,7 +53,11 @@ pub struct Making {
     pub fingerprint: Digest,
     /// A digest of the cell's statements that take part.
     pub statements: Digest,
-    /// The values from before the cell that these read, and the units that they may use.
+    /// A digest of all that its type is inferred from, as `settled` describes.
+    pub shape: Digest,
+    /// The settled types of the variables that these statements read.
+    pub settled_types: Types,
+    /// The values from before the cell that they read, and the units that they may use.
     pub inputs: Values,
     pub reaches: BTreeMap<Digest, Arc<Reach>>,
     /// The names of those inputs and units that came from the wrong cell.
@@ -73,6 +78,10 @@ pub struct Making {
 }
 
 impl Making {
+    pub fn key(&self) -> Key {
+        (self.binder.clone(), self.name.clone())
+    }
+
     pub fn is_of_static(&self) -> bool {
         self.name.strip_prefix(STATICS).is_some_and(|rest| rest.starts_with(' '))
     }
@@ -125,6 +134,8 @@ pub struct Played {
     pub named: BTreeSet<String>,
     /// The units that it may use.
     pub units: BTreeMap<Digest, Arc<Unit>>,
+    /// A digest of its statements' shapes, and of the signatures that they use.
+    pub shape: Digest,
     /// The fingerprint of its output, and that of its errors if it does not compile.
     output: Digest,
     errors: Digest,
@@ -211,12 +222,14 @@ impl Notebook {
         text: &Text,
         values: &Values,
         visible: &Visible,
+        settled_types: &Types,
     ) -> Played {
         let reach = |mentioned: Mentioned| {
             let key = digest((visible.digest, &mentioned));
             self.memo.reaches.get(key, || visible.definitions.reach(&mentioned, visible.withheld))
         };
-        let mut play = Play { id, text, values, own: BTreeMap::new(), played: Played::default() };
+        let (own, played) = Default::default();
+        let mut play = Play { id, text, values, settled_types, own, played };
         let mut defined = Mentioned::default();
         text.written.units().for_each(|unit| defined.add(unit));
         let needed = reach(defined);
@@ -247,6 +260,7 @@ impl Notebook {
 struct Play<'a> {
     id: &'a CellId,
     text: &'a Text,
+    settled_types: &'a Types,
     /// The values before the cell, and those that its statements have made so far.
     values: &'a Values,
     own: BTreeMap<String, Making>,
@@ -354,10 +368,13 @@ impl Play<'_> {
                 *known = evidence.max(*known);
             }
         }
+        let code = digest((&flow.shape, reach.signatures));
+        let shape = digest((code, Vec::from_iter(named.iter().map(|it| it.shape))));
         let named = named.iter().map(|it| it.name.clone()).filter(|it| !self.own.contains_key(it));
         let named: Vec<String> = named.collect();
         self.played.named.extend(named);
-        let result = Making { types, ..self.result(tokens, &uses, reach) };
+        self.played.shape = digest((self.played.shape, code));
+        let result = Making { types, shape, ..self.result(tokens, &uses, reach) };
         let bound = self.bound(statement, known, &uses, &result);
         let changed = self.changed(&uses, &bound, &result);
         self.own.extend(changed.into_iter().chain(bound).map(|it| (it.name.clone(), it)));
@@ -427,6 +444,7 @@ impl Play<'_> {
                 is_change: own.is_none_or(|own| own.is_change),
                 evidence: handle.max(*evidence)?.max(own.map_or(Evidence::Use, |own| own.evidence)),
                 types: if old.is_opaque { &old.types | &result.types } else { old.types.clone() },
+                shape: old.shape,
                 is_mutable: old.is_mutable,
                 is_shared: old.is_shared,
                 is_opaque: old.is_opaque,
@@ -443,11 +461,18 @@ impl Play<'_> {
             Making { cell: self.id.clone(), binder: self.id.clone(), ..Making::default() };
         let fingerprints = uses.keys().filter_map(|name| Some(self.get(name)?.fingerprint));
         result.fingerprint = digest((tokens, reach.texts, Vec::from_iter(fingerprints)));
+        for key in uses.keys().filter_map(|name| Some(self.get(name)?.key())) {
+            let Some(settled) = self.settled_types.get(&key) else { continue };
+            result.fingerprint = digest((result.fingerprint, settled));
+            result.settled_types.insert(key, settled.clone());
+        }
+
         let mut statements = vec![tokens];
         for name in uses.keys() {
             if let Some(own) = self.own.get(name) {
                 statements.push(own.statements);
                 result.inputs.extend(own.inputs.clone());
+                result.settled_types.extend(own.settled_types.clone());
                 result.reaches.extend(own.reaches.clone());
             } else if let Some(input) = self.values.get(name) {
                 result.inputs.insert(name.clone(), input.clone());

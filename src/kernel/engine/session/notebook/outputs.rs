@@ -104,9 +104,18 @@ impl Notebook {
         let stamps = self.made_from();
         let is_blank =
             |at: usize| stamps[at].fingerprint == 0 && self.places[at].text.beginning.is_empty();
-        (0..expected.len())
-            .filter(|at| !stamps[*at].is_current(&expected[*at]) && !is_blank(*at))
-            .collect()
+        let differs = |at: usize| !stamps[at].is_current(&expected[at]) && !is_blank(at);
+
+        // A cell must also run again if the type of one of its variables is in doubt.
+        let doubts = self.in_doubt(&self.places);
+        let is_in_doubt = |at: usize| {
+            expected[at]
+                .played
+                .made
+                .values()
+                .any(|it| !it.is_change && doubts.contains_key(&it.key()))
+        };
+        (0..expected.len()).filter(|at| differs(*at) || is_in_doubt(*at)).collect()
     }
 
     /// Whether a cell had this text when the page told of its outputs.
@@ -118,9 +127,8 @@ impl Notebook {
     fn made_from(&self) -> Vec<Stamp> {
         let Outputs { origins, outline, .. } = &self.outputs;
         let last = outline.iter().rposition(|place| origins.contains_key(&place.id));
-        let outline = &outline[..last.map_or(0, |at| at + 1)];
-        let then: BTreeMap<_, _> =
-            outline.iter().map(|it| &it.id).zip(self.expected(outline)).collect();
+        let then = self.expected_in(outline, last.map_or(0, |at| at + 1));
+        let then: BTreeMap<_, _> = outline.iter().map(|it| &it.id).zip(then).collect();
 
         let stamp = |Place { id, .. }: &Place| match (origins.get(id), self.runs.get(id)) {
             (Some(Origin::Stamp(stamp)), _) => *stamp,

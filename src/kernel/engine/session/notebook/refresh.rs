@@ -78,7 +78,7 @@ impl SessionState {
         let Some(goal) = notebook.index(id).filter(|_| notebook.has_outline()) else {
             return vec![];
         };
-        let expected = notebook.expected(&notebook.places[..=goal]);
+        let expected = notebook.expected_until(goal);
         let (needed, outdated) = (notebook.needed(goal, &expected), notebook.outdated(&expected));
 
         // Any cell may need a crate.
@@ -159,6 +159,7 @@ impl SessionState {
         let index: BTreeMap<&CellId, usize> =
             notebook.places.iter().map(|it| &it.id).zip(0..).collect();
         let units: BTreeSet<Digest> = self.definitions.units().map(|unit| unit.digest).collect();
+        let doubts = notebook.in_doubt(&notebook.places);
         let lacking = |at: usize, before: &Rehearsal| -> Vec<usize> {
             let played = &expected[at].played;
             let values = played.inputs.iter().filter(|(name, wanted)| {
@@ -171,7 +172,11 @@ impl SessionState {
                 None => !units.contains(unit),
             });
             let units = units.filter_map(|(unit, _)| notebook.source_of_unit(at + 1, *unit));
-            values.filter_map(|(_, wanted)| index.get(&wanted.cell).copied()).chain(units).collect()
+
+            // Only the cell that binds a variable can open its type again.
+            let retyped = played.inputs.values().filter(|it| doubts.contains_key(&it.key()));
+            let sources = values.map(|(_, it)| &it.cell).chain(retyped.map(|it| &it.binder));
+            sources.filter_map(|id| index.get(id).copied()).chain(units).collect()
         };
         loop {
             let (mut open, mut before) = (vec![], Rehearsal::default());

@@ -1,8 +1,9 @@
 //! Decides how a cell of the notebook is compiled. The first attempt withholds all that the cell's earlier text has left
 //! behind, and all that no cell above it defines. Only what the compiler then misses is given back.
 
-use super::Notebook;
-use super::making::{Making, Visible};
+use super::making::{Making, Played, Visible};
+use super::settled::Types;
+use super::{Notebook, Place};
 use crate::compiler::diagnostic::Diagnostic;
 use crate::definitions::units::{Digest, Mentioned, Replacing, Unit, Written};
 use crate::parse::{Form, Split, Statement, has_word};
@@ -32,17 +33,22 @@ pub struct Rerun {
 impl Notebook {
     /// The session's units that a run from top to bottom would not have at this cell, in any version.
     fn misplaced<'a>(&self, at: usize, session: &'a SessionState) -> Vec<&'a Unit> {
-        let Some(expected) = self.has_outline().then(|| self.expected(&self.places[..=at])) else {
+        let Some(expected) = self.has_outline().then(|| self.expected_until(at)) else {
             return vec![];
         };
         let keys: BTreeSet<&String> = expected[at].definitions.units().map(|it| &it.key).collect();
         session.definitions.units().filter(|unit| !keys.contains(&unit.key)).collect()
     }
 
+    /// Plays the cell at `at` on all that the session has, to find out what the cell uses.
+    fn played_now(&self, at: usize, session: &SessionState) -> Played {
+        let (Place { id, text, .. }, all) = (&self.places[at], BTreeSet::new());
+        self.play(id, text, &self.values, &Visible::new(&session.definitions, &all), &Types::new())
+    }
+
     /// Whether the cell at `at` may wait for the lock of a guard. It can reach that only if they have an origin in common.
     fn may_wait_for(&self, guard: &String, at: usize, session: &SessionState) -> bool {
-        let (id, text, all) = (&self.places[at].id, &self.places[at].text, BTreeSet::new());
-        let played = self.play(id, text, &self.values, &Visible::new(&session.definitions, &all));
+        let (text, played) = (&self.places[at].text, self.played_now(at, session));
         let mut needed = origins(played.inputs.values().map(|it| &**it).collect());
         needed.extend(played.units.values().map(|unit| &unit.name));
         let held = origins(self.values.get(guard).map(|it| &**it).into_iter().collect());
@@ -96,9 +102,7 @@ impl Notebook {
         let mut gone: Vec<&Unit> =
             misplaced.iter().copied().filter(|it| is_deleted(it) || was_used(it)).collect();
         if !gone.is_empty() {
-            let all = BTreeSet::new();
-            let used =
-                self.play(id, text, &self.values, &Visible::new(&session.definitions, &all)).units;
+            let used = self.played_now(at, session).units;
             gone.retain(|unit| used.contains_key(&unit.digest));
         }
         Replacing {
@@ -165,15 +169,15 @@ impl Rerun {
             || parts.bindings.iter().map(|it| &it.name).filter(|it| binder(it) == Some(at));
         let is_writer =
             |name: &&String| session.variables.get(*name).is_some_and(|it| it.is_writer());
+        let mut types = notebook.kept_types(id);
+        types.retain(|name, _| rebound().any(|it| it == name));
         let misplaced = notebook.misplaced(at, session);
         Self {
             replacing: notebook.replacing(at, &misplaced, session),
             hidden,
             withheld: misplaced.iter().map(|unit| unit.digest).collect(),
             guards: session.guards().into_iter().filter(is_too_new).collect(),
-            types: rebound()
-                .filter_map(|it| Some((it.clone(), notebook.settled.get(it)?.1.clone())))
-                .collect(),
+            types,
             flushed: rebound().filter(is_writer).cloned().collect(),
             is_strict: notebook.strict.contains(id),
         }

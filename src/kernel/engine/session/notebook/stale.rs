@@ -7,6 +7,7 @@
 use super::Notebook;
 use super::expected::Expected;
 use super::making::{Evidence, Making, Played};
+use super::settled::Key;
 use super::warning::{Prerequisites, Warning, some_names};
 use crate::definitions::units::{Digest, Unit};
 use crate::session::SessionState;
@@ -26,6 +27,8 @@ struct Causes<'a> {
     /// What each cell makes with its present text, and the units that the cells have.
     now: BTreeMap<&'a CellId, Arc<Played>>,
     units: BTreeSet<Digest>,
+    /// The variables whose types are in doubt.
+    doubts: BTreeMap<Key, CellId>,
     found: HashMap<*const Making, Arc<Names>>,
 }
 
@@ -38,7 +41,8 @@ impl<'a> Causes<'a> {
                 .collect(),
             false => notebook.runs.iter().map(|(id, run)| (id, run.played.clone())).collect(),
         };
-        Self { notebook, now, units: notebook.units(), found: HashMap::new() }
+        let doubts = notebook.in_doubt(&notebook.places);
+        Self { notebook, now, units: notebook.units(), doubts, found: HashMap::new() }
     }
 
     /// Whether a unit came from a cell, and no cell has it any more.
@@ -66,7 +70,9 @@ impl<'a> Causes<'a> {
             let unknown: Vec<_> = last.inputs.values().filter(|it| known(it).is_none()).collect();
             if unknown.is_empty() {
                 let mut names = last.flaws.clone();
-                names.extend(self.is_edited(last).then(|| last.name.clone()));
+                let is_outdated = self.is_edited(last) || self.doubts.contains_key(&last.key());
+                names.extend(is_outdated.then(|| last.name.clone()));
+                names.extend(self.notebook.retyped(last).cloned());
                 names.extend(
                     last.units().filter(|it| self.is_retired(&it.digest)).map(|it| it.name.clone()),
                 );
@@ -142,12 +148,13 @@ const LACKS: [&str; 2] = ["lacks the changes by ", "lack the changes by "];
 const EDITED: [&str; 2] = ["is from before an edit of ", "are from before an edit of "];
 const DOUBTFUL: [&str; 2] = ["may lack a change since "; 2];
 const MISSING: [&str; 2] = ["must first come from "; 2];
+const SETTLED: [&str; 2] = ["has a type that ", "have types that "];
 const KEPT: [&str; 2] = ["is kept in an old version for ", "are kept in old versions for "];
 
 impl Findings {
     fn add(&mut self, name: &str, verb: [&'static str; 2], rest: Warning) {
         self.others.entry((verb, rest)).or_default().insert(name.to_owned());
-        self.flaws.extend((verb != EDITED).then(|| name.to_owned()));
+        self.flaws.extend((verb != EDITED && verb != SETTLED).then(|| name.to_owned()));
     }
 
     fn clauses(mut self, has_outline: bool) -> Vec<Warning> {
@@ -213,6 +220,16 @@ impl Notebook {
         found.add(name, EDITED, edited);
     }
 
+    /// Adds that the type of a variable is in doubt, which the cell `by` has settled and the cell at `reader` uses.
+    fn doubted(&self, found: &mut Findings, name: &str, by: &CellId, reader: usize) {
+        let rest = match self.index(by) {
+            Some(at) if at == reader => "this cell settled before an edit".into(),
+            Some(at) => self.cells(&[at]).and(" settled before an edit"),
+            None => "a deleted cell settled".into(),
+        };
+        found.add(name, SETTLED, rest);
+    }
+
     /// Without an outline: whether to report that the cell `giver` has put back a name of the younger cell `source`. That
     /// cell may have been deleted, so a user who has been told, and has run the older cell once more, is left alone.
     fn reports(&mut self, name: &str, giver: usize, source: usize) -> bool {
@@ -233,7 +250,7 @@ impl SessionState {
         let run = self.notebook.runs[&id].clone();
         let (mut found, cells) = match self.notebook.has_outline() {
             true => {
-                let expected = self.notebook.expected(&self.notebook.places[..=at]);
+                let expected = self.notebook.expected_until(at);
                 let is_right = run.played.shown(run.is_refused())
                     == expected[at].played.shown(run.is_refused());
                 let found = if is_right {
@@ -310,7 +327,11 @@ impl SessionState {
             };
             let is_right = got.fingerprint == wanted.fingerprint;
             match notebook.index(&got.cell) {
-                _ if is_right => {}
+                _ if is_right => {
+                    if let Some(by) = causes.doubts.get(&got.key()) {
+                        notebook.doubted(&mut found, name, by, at);
+                    }
+                }
                 _ if got.is_doubtful => found.add(name, DOUBTFUL, "the crash".into()),
                 _ if got.cell.is_empty() => found.add(name, COMES, "outside this notebook".into()),
                 Some(giver) if giver == at => found.add(name, verb_of(got), OWN_RUN.into()),
@@ -380,6 +401,9 @@ impl SessionState {
             } else if let Some(own) = own {
                 found.add(name, verb_of(own), OWN_RUN.into());
                 found.goals.extend(own.inputs.get(name).cloned());
+            } else if let Some(by) = causes.doubts.get(&got.key()) {
+                notebook.doubted(&mut found, name, by, at);
+                found.goals.push(got.clone());
             } else if !stale.is_empty() {
                 found.stale.insert(name.clone());
                 found.causes.extend(stale.iter().cloned());
