@@ -95,6 +95,7 @@ fn remove_data() -> Result<()> {
             }
         }
     }
+    pillars_prebuild::forget_builds();
     let _ = fs::remove_dir(data);
     Ok(())
 }

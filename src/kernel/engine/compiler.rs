@@ -113,7 +113,7 @@ impl Compiler {
             .map_err(|error| {
                 format!("cannot create a folder for the compiler: {error}; free some disk space, or set TMPDIR to another folder")
             })?;
-        let linker = Linker::find(library.toolchain())?;
+        let linker = Linker::find(&library)?;
         let cache = Cache::open(&library.manifest().fingerprint, &work.path().join("cache"));
         Ok(Self {
             library,

@@ -1,36 +1,58 @@
 //! Builds the library for cells if it is missing when the first cell runs.
 
-use crate::library::{Library, LibraryError, Polars, Progress, Stage, Toolchain};
+use crate::interrupt::Stopper;
+use crate::library::{Library, LibraryError, Polars, Progress, Stage, Toolchain, is_being_built};
 use crate::process::bars::{Bars, Told};
 use pillars_jupyter::{CellError, CellIo};
+use std::io::Write as _;
 use std::time::{Duration, Instant};
 
 /// How often the progress bar is updated.
 const STEP: Duration = Duration::from_secs(1);
 
+/// What a batch run is told when it begins to wait.
+const WAITING: &str = "pillars: waiting for the library for cells, which another process is compiling; this takes a few minutes";
+
 /// The library for cells. If it is missing in an interactive session, the cell builds it or waits for the process that
 /// does, with a progress bar. An interrupt stops only the cell's own build, which the next cell continues. In a batch run, as
-/// in nbconvert, the cell fails at once, because the build could exceed a timeout.
+/// in nbconvert, the cell only waits for a build that is under way. It starts none, because that could exceed a timeout.
 ///
 /// # Errors
 /// `NotReady`, with the command that fixes the problem.
 pub fn library(
     toolchain: Option<Toolchain>,
     io: Option<&dyn CellIo>,
+    stopper: &Stopper,
 ) -> Result<Library, CellError> {
-    let found = match toolchain {
-        Some(toolchain) => Library::locate_for(toolchain),
-        None => Library::locate(),
-    };
-    let library = match (found, io.filter(|io| io.is_watched())) {
-        (Err(LibraryError::Missing | LibraryError::Damaged { .. }), Some(io)) => with_bar(
-            "crates of the library for cells, built once for all notebooks",
-            io,
-            |report| Library::build(report),
-        ),
+    let locate = || toolchain.clone().map_or_else(Library::locate, Library::locate_for);
+    let library = match (locate(), io) {
+        (Err(LibraryError::Missing | LibraryError::Damaged { .. }), Some(io))
+            if io.is_watched() =>
+        {
+            with_bar(
+                "crates of the library for cells, built once for all notebooks",
+                io,
+                |report| Library::build(report),
+            )
+        }
+        (Err(LibraryError::Missing | LibraryError::Damaged { .. }), Some(_)) => {
+            wait_for_build(stopper);
+            locate()
+        }
         (found, _) => found,
     };
     library.map_err(not_ready)
+}
+
+/// Waits until no other process builds the library, or until the cell is interrupted.
+fn wait_for_build(stopper: &Stopper) {
+    if is_being_built() {
+        // The kernel shares its standard error with the client. An output of the cell would be saved in the notebook.
+        let _ = writeln!(std::io::stderr(), "{WAITING}");
+    }
+    while is_being_built() && !stopper.is_interrupted() {
+        std::thread::sleep(STEP / 4);
+    }
 }
 
 /// The library with polars. If it is missing, it is built while the cell waits, with a progress bar in an interactive

@@ -158,7 +158,7 @@ impl Rust {
             return Ok(());
         }
         let not_ready = |reason: String| CellError::new("NotReady", reason);
-        let library = ensure_library::library(self.toolchain.clone(), io)?;
+        let library = ensure_library::library(self.toolchain.clone(), io, &self.stopper)?;
         if !self.is_self_test {
             self_test::ensure(&library)?;
         }

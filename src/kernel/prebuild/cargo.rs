@@ -358,7 +358,8 @@ impl Artifact {
         let ending = std::env::consts::DLL_EXTENSION;
         let keep = |file: &&PathBuf| match file.extension() {
             Some(extension) if extension == "rmeta" => crates.linked.contains(&self.package),
-            Some(extension) if extension == ending => self.is_macro || file.ends_with(library),
+            _ if file.ends_with(library) => true,
+            Some(extension) if extension == ending => self.is_macro,
             _ => self.is_program,
         };
         self.files.iter().filter(keep).cloned().collect()

@@ -30,13 +30,13 @@ pub(crate) const SETTINGS: &str = "src/kernel/prebuild/library.toml";
 
 impl Goal {
     /// The library for cells.
-    pub(crate) fn library() -> Self {
+    pub(crate) fn library(system: System) -> Self {
         Self {
             package: "pillars-course",
-            file: System::HOST.library_name(CRATE),
+            file: system.library_name(CRATE),
             profile: "dev",
             arguments: &["rustc", "--lib", "--crate-type", "dylib", "--config", SETTINGS],
-            flags: dynamic_flags().chain(["--cfg=pillars_kernel".to_owned()]).collect(),
+            flags: dynamic_flags(system).chain(["--cfg=pillars_kernel".to_owned()]).collect(),
             wrapper: None,
             weights: &[
                 ("pillars-tools", 35.0),
@@ -65,7 +65,7 @@ impl Goal {
             flags: ["-Cpasses=default<O2>", "-Ccodegen-units=1"]
                 .map(str::to_owned)
                 .into_iter()
-                .chain(dynamic_flags())
+                .chain(dynamic_flags(System::HOST))
                 .chain(library_flags)
                 .collect(),
             wrapper: Some(include_str!("light.sh")),
@@ -111,6 +111,6 @@ impl Goal {
 }
 
 /// The symbol table of a library is never read, and would be a third of its file.
-fn dynamic_flags() -> impl Iterator<Item = String> {
-    ["-Cstrip=symbols"].iter().chain(System::HOST.dynamic_flags()).map(|flag| (*flag).to_owned())
+fn dynamic_flags(system: System) -> impl Iterator<Item = String> {
+    ["-Cstrip=symbols"].iter().chain(system.dynamic_flags()).map(|flag| (*flag).to_owned())
 }

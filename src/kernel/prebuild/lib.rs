@@ -6,6 +6,7 @@
 //! that the library depends on. A change to a source file, the lock file or the compiler therefore requires a new
 //! library, and an old one is never used by mistake.
 
+mod building;
 mod cargo;
 mod converter;
 mod environment;
@@ -27,6 +28,7 @@ mod wrapper;
 
 use std::path::{Path, PathBuf};
 
+pub use building::{forget_builds, is_being_built};
 pub use cargo::{forget_outer, reports_full_disk};
 pub use converter::converter;
 pub use environment::Environment;
@@ -37,12 +39,12 @@ pub use places::{
 };
 pub use polars::Polars;
 pub use progress::{Progress, Stage};
+pub use system::System;
 pub use toolchain::Toolchain;
 
 use folder::Shelf;
 use goal::{CRATE, Goal};
 use make::{make, wanted};
-use system::System;
 
 /// Where libraries for cells are.
 const SHELF: Shelf = Shelf("library");
@@ -70,8 +72,8 @@ impl Library {
     /// # Errors
     /// As [`Library::locate`].
     pub fn locate_for(toolchain: Toolchain) -> Result<Self, LibraryError> {
-        let root = source_root()?;
-        Self::open(&wanted(&root, &toolchain, &Goal::library(), &SOURCES)?, toolchain)
+        let (root, goal) = (source_root()?, Goal::library(toolchain.system()));
+        Self::open(&wanted(&root, &toolchain, &goal, &SOURCES)?, toolchain)
     }
 
     /// Finds the library that matches the current sources and compiler, and builds it if it is missing. The first build
@@ -81,12 +83,24 @@ impl Library {
     /// # Errors
     /// [`LibraryError::Network`] and [`LibraryError::Cargo`] carry cargo's own last lines.
     pub fn build(report: &mut dyn FnMut(Progress)) -> Result<Self, LibraryError> {
-        if let Ok(ready) = Self::locate() {
+        Self::build_for(Toolchain::find(&source_root()?)?, report)
+    }
+
+    /// Like [`Library::build`], for a toolchain that has already been found.
+    ///
+    /// # Errors
+    /// As [`Library::build`].
+    pub fn build_for(
+        toolchain: Toolchain,
+        report: &mut dyn FnMut(Progress),
+    ) -> Result<Self, LibraryError> {
+        if let Ok(ready) = Self::locate_for(toolchain.clone()) {
             return Ok(ready);
         }
-        let toolchain = Toolchain::find(&source_root()?)?;
+        let _announcement = building::announce();
         let runner = |dir: &Path| runner::make(dir, &toolchain);
-        let made = make(&SHELF, &Goal::library(), &SOURCES, &toolchain, &runner, report)?;
+        let goal = Goal::library(toolchain.system());
+        let made = make(&SHELF, &goal, &SOURCES, &toolchain, &runner, report)?;
         Self::open(&made, toolchain)
     }
 
@@ -97,7 +111,7 @@ impl Library {
 
     /// The dynamic library itself.
     pub fn file(&self) -> PathBuf {
-        self.dir.join(System::HOST.library_name(CRATE))
+        self.dir.join(self.toolchain.system().library_name(CRATE))
     }
 
     /// The program that runs cells.
@@ -128,7 +142,7 @@ impl Library {
             format!("--extern={CRATE}={}", self.file().display()),
             "-Cprefer-dynamic".to_owned(),
         ];
-        flags.extend(System::HOST.search_flags(&[self.dir(), self.std_dir()]));
+        flags.extend(self.toolchain.system().search_flags(&[self.dir(), self.std_dir()]));
         flags
     }
 

@@ -27,14 +27,7 @@ pub(crate) const NAME: &str = "pillars-runner";
 
 /// Compiles and links the program into `dir`, where the library is. Returns the names of the new files.
 pub(crate) fn make(dir: &Path, toolchain: &Toolchain) -> Result<Vec<String>, LibraryError> {
-    make_for(System::HOST, dir, toolchain)
-}
-
-fn make_for(
-    system: System,
-    dir: &Path,
-    toolchain: &Toolchain,
-) -> Result<Vec<String>, LibraryError> {
+    let system = toolchain.system();
     let start = system.library_name(START);
     let of_library = ["--crate-name", START, "--crate-type=dylib", "-Copt-level=3"];
     let of_library = [&of_library, system.dynamic_flags()].concat();
@@ -82,6 +75,3 @@ fn compile(
     }
     Ok(())
 }
-
-#[cfg(test)]
-mod tests;

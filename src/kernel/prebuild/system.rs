@@ -3,9 +3,12 @@
 use std::path::Path;
 
 /// An operating system. It is a value, so that tests on Linux can link for macOS.
-#[derive(Clone, Copy)]
-pub(crate) enum System {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum System {
+    /// Linux, whose libraries are in ELF.
     Linux,
+    /// macOS, whose libraries are in Mach-O.
     MacOs,
 }
 

@@ -6,6 +6,7 @@ use std::process::{Command, Output};
 
 use crate::error::LibraryError;
 use crate::places;
+use crate::system::System;
 
 /// The paths of the real tools, bypassing rustup's proxies. A proxy costs about 30 ms per call, and its choice of
 /// toolchain depends on the current folder.
@@ -77,6 +78,11 @@ impl Toolchain {
         ];
         variables.extend(bin.parent().map(|sysroot| ("RUSTUP_TOOLCHAIN", sysroot.into())));
         variables
+    }
+
+    /// The system for which it compiles.
+    pub fn system(&self) -> System {
+        if self.version.contains("-apple-darwin") { System::MacOs } else { System::Linux }
     }
 
     /// The folder with the HTML documentation of the standard library, if it is installed.

@@ -90,13 +90,30 @@ class FirstStart(unittest.TestCase):
             self.assertTrue(any(cell.get("outputs") for cell in json.load(answer)["content"]["cells"]))
         return kill
 
+    def nbconvert(self) -> subprocess.Popen[str]:
+        """Starts a batch run of one cell. Its log and then the notebook come through standard output."""
+        notebook = self.folder / "batch.ipynb"
+        nbformat.write(nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell("3 + 41")]), notebook)
+        options = ["--execute", "--ExecutePreprocessor.kernel_name=pillars", "--to=markdown", "--stdout"]
+        command = [sys.executable, "-m", "nbconvert", *options, notebook]
+        batch = subprocess.Popen(
+            command, env=self.environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+        )
+        self.addCleanup(batch.kill)
+        return batch
+
     def test_a_killed_first_start_is_continued_and_an_early_cell_waits(self) -> None:
         kill = self.lab()
         self.until((self.folder / "building").exists)
         self.assertNotIn("library for cells: ready", self.log())
         kill()
 
+        # A batch run waits only for a build that is under way.
+        self.assertIn("run `pillars install`", self.nbconvert().communicate()[0])
         self.lab()
+        batch = self.nbconvert()
+        self.assertTrue(any("waiting for the library for cells" in line for line in batch.stdout))
+
         kernel = Kernel(self, self.environment)
         kernel.start("1 + 41")
         self.assertIn("crates of the library for cells", kernel.bar())
@@ -107,6 +124,8 @@ class FirstStart(unittest.TestCase):
         (self.folder / "hold").unlink()
         self.assertEqual(kernel.end(), "42")
         self.until(lambda: "library for cells: ready" in self.log())
+        self.assertRegex(batch.stdout.read(), r"(?m)^ +44$")
+        self.assertEqual(batch.wait(), 0)
 
         def open_notebook(code):
             outdated(kernel.client, [nbformat.v4.new_code_cell(code)])

@@ -1,63 +1,71 @@
 //! Links object files into a shared library. The linker is called directly, because the C compiler's driver would take ten
 //! times as long.
 
-use crate::library::Toolchain;
+use crate::library::{Library, System, Toolchain};
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// A linker that is available on this machine.
 pub struct Linker {
+    system: System,
     program: PathBuf,
     arguments: Vec<String>,
-    /// The archive with the compiler's helper functions, if cells need it.
-    builtins: Option<PathBuf>,
+    /// The libraries that are named for each cell, after its own.
+    libraries: Vec<PathBuf>,
 }
 
 /// The linkers to try, beginning with the fastest for a small object file.
-#[cfg(not(target_os = "macos"))]
 const PROGRAMS: [&str; 4] = ["ld.bfd", "ld", "ld.gold", "ld.lld"];
 
 impl Linker {
-    /// Finds a linker on `PATH`, or else the toolchain's `rust-lld`.
+    /// Finds a linker for the cells of this library.
     ///
     /// # Errors
     /// There is no linker; the message says how to install one.
-    #[cfg(not(target_os = "macos"))]
-    pub fn find(toolchain: &Toolchain) -> Result<Self, String> {
+    pub fn find(library: &Library) -> Result<Self, String> {
+        match library.toolchain().system() {
+            System::MacOs => Self::for_macos(library),
+            _ => Self::for_linux(library.toolchain()),
+        }
+    }
+
+    /// A linker on `PATH`, or else the toolchain's `rust-lld`.
+    fn for_linux(toolchain: &Toolchain) -> Result<Self, String> {
         // Without `--eh-frame-hdr`, a panic could not unwind and would abort the process. The last two flags put
         // all addresses of functions where an optimised build can replace them.
         let bare = ["-shared", "--eh-frame-hdr", "--hash-style=gnu", "-zrelro", "-znow"]
             .map(str::to_owned)
             .to_vec();
-        let builtins = builtins(toolchain);
+        let (system, libraries) = (System::Linux, Vec::from_iter(builtins(toolchain)));
         for program in PROGRAMS {
             if answers(Path::new(program)) {
-                return Ok(Self { program: program.into(), arguments: bare, builtins });
+                return Ok(Self { system, program: program.into(), arguments: bare, libraries });
             }
         }
         let own = toolchain.std_dir.parent().map(|folder| folder.join("bin/rust-lld"));
         if let Some(program) = own.filter(|program| program.is_file()) {
             let flavor = ["-flavor", "gnu"].map(str::to_owned);
-            return Ok(Self {
-                program,
-                arguments: flavor.into_iter().chain(bare).collect(),
-                builtins,
-            });
+            let arguments = flavor.into_iter().chain(bare).collect();
+            return Ok(Self { system, program, arguments, libraries });
         }
         Err("no linker found: install a C compiler (on Debian and Ubuntu `apt install gcc`) and restart the kernel".to_owned())
     }
 
     /// The C compiler, which knows where the system's libraries are.
-    #[cfg(target_os = "macos")]
-    pub fn find(_: &Toolchain) -> Result<Self, String> {
+    fn for_macos(library: &Library) -> Result<Self, String> {
         if !answers(Path::new("cc")) {
             return Err(
                 "no linker found: run `xcode-select --install` and restart the kernel".to_owned()
             );
         }
-        let arguments = ["-dynamiclib", "-undefined", "dynamic_lookup"].map(str::to_owned);
-        Ok(Self { program: "cc".into(), arguments: arguments.to_vec(), builtins: None })
+        let arguments = ["-dynamiclib", "-undefined", "dynamic_lookup"].map(str::to_owned).to_vec();
+
+        // The linker can leave a function for the loader to find, but not a thread-local variable, such as the keys of a
+        // `HashMap`. So it must see the libraries that define such variables.
+        let standard = standard_file(library.toolchain(), "libstd-", ".dylib");
+        let libraries = [library.file()].into_iter().chain(standard).collect();
+        Ok(Self { system: System::MacOs, program: "cc".into(), arguments, libraries })
     }
 
     /// Links `objects` into the shared library `library`, which can use the symbols of the libraries in `needed` and of the
@@ -82,7 +90,8 @@ impl Linker {
             failure = self.run(objects, library, needed)?;
         }
         let Some(stderr) = failure else {
-            return Ok([library.to_owned()].into_iter().chain(line_tables(library)).collect());
+            let tables = (self.system == System::MacOs).then(|| line_tables(library)).flatten();
+            return Ok([library.to_owned()].into_iter().chain(tables).collect());
         };
         // The linker's first line may only name the function, so a line about an undefined symbol is preferred.
         let lines = || stderr.lines().filter(|line| !line.trim().is_empty());
@@ -102,12 +111,12 @@ impl Linker {
         command.args(&self.arguments).arg("-o").arg(library);
         // The dynamic loader finds this library by its name when another library depends on it.
         let name = library.file_name().unwrap_or_default();
-        match cfg!(target_os = "macos") {
+        match self.system == System::MacOs {
             true => command.arg("-install_name").arg(Path::new("@rpath").join(name)),
             false => command.arg("-soname").arg(name),
         };
         let output =
-            command.args(objects).args(needed).args(&self.builtins).stdin(Stdio::null()).output();
+            command.args(objects).args(needed).args(&self.libraries).stdin(Stdio::null()).output();
         let output = output.map_err(|error| {
             format!(
                 "the linker {} cannot be started: {error}; install a C compiler again and restart the kernel",
@@ -121,11 +130,15 @@ impl Linker {
 
 /// On Arm Linux, atomic operations call helpers that no shared library exports. Elsewhere the process has all helpers, and
 /// reading the archive would only slow each cell down.
-#[cfg(not(target_os = "macos"))]
 fn builtins(toolchain: &Toolchain) -> Option<PathBuf> {
     toolchain.version.contains("host: aarch64-").then_some(())?;
+    standard_file(toolchain, "libcompiler_builtins-", ".rlib")
+}
+
+/// A file of the standard library. Its name has a hash between this prefix and this ending.
+fn standard_file(toolchain: &Toolchain, prefix: &str, ending: &str) -> Option<PathBuf> {
     let files = std::fs::read_dir(&toolchain.std_dir).ok()?.flatten();
-    let is_it = |name: &str| name.starts_with("libcompiler_builtins-") && name.ends_with(".rlib");
+    let is_it = |name: &str| name.starts_with(prefix) && name.ends_with(ending);
     files
         .map(|file| file.path())
         .find(|path| path.file_name().and_then(OsStr::to_str).is_some_and(is_it))
@@ -133,7 +146,6 @@ fn builtins(toolchain: &Toolchain) -> Option<PathBuf> {
 
 /// On macOS, copies the line tables of a library to a file of their own, because the linker leaves them in the object file.
 fn line_tables(library: &Path) -> Option<PathBuf> {
-    cfg!(target_os = "macos").then_some(())?;
     let file = crate::process::backtrace::separate_tables(library);
     let mut dsymutil = Command::new("dsymutil");
     dsymutil.arg("--flat").arg("-o").arg(&file).arg(library).stdin(Stdio::null());
@@ -185,6 +197,9 @@ fn answers(program: &Path) -> bool {
     ask.status().is_ok_and(|status| status.success())
 }
 
+#[cfg(test)]
+mod macos_tests;
+
 #[cfg(all(test, target_os = "linux"))]
 mod tests {
     use super::*;
@@ -199,8 +214,12 @@ mod tests {
         let mut cc = Command::new("cc");
         let compiled = cc.args(["-fPIC", "-c", "-o"]).arg(&object).arg(&source).status();
         assert!(compiled.unwrap().success());
-        let linker =
-            Linker { program: "ld".into(), arguments: vec!["-shared".to_owned()], builtins: None };
+        let linker = Linker {
+            system: System::Linux,
+            program: "ld".into(),
+            arguments: vec!["-shared".to_owned()],
+            libraries: vec![],
+        };
         let library = folder.path().join("liba.so");
         let objects = [object.clone()];
         assert!(linker.run(&objects, &library, &[]).unwrap().unwrap().contains("hidden symbol"));
