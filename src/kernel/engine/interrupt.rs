@@ -43,6 +43,8 @@ struct State {
     left: Vec<u32>,
     /// When the replay of earlier cells began, if there is one.
     repeating: Option<Instant>,
+    /// Whether that replay has been interrupted. This does not count as an interrupt of the cell, which has already crashed.
+    is_replay_interrupted: bool,
     /// Whether the kernel is shutting down, so that no new process may start.
     is_over: bool,
 }
@@ -93,6 +95,11 @@ impl Stopper {
         self.lock().interrupted
     }
 
+    /// Whether the replay after the running cell's crash has been interrupted.
+    pub fn is_replay_interrupted(&self) -> bool {
+        self.lock().is_replay_interrupted
+    }
+
     /// Registers a shell's process group, so that its background processes are killed at shutdown.
     pub fn shell_leads(&self, leader: u32) {
         self.lock().left.push(leader);
@@ -106,6 +113,7 @@ impl Stopper {
         state.interrupted = false;
         state.pending = false;
         state.repeating = None;
+        state.is_replay_interrupted = false;
     }
 
     /// Records that the cell's code has started to run, and delivers a pending interrupt.
@@ -200,8 +208,14 @@ impl Interrupter for Handle {
         match state.phase {
             Phase::Idle | Phase::Starting => {}
             _ if repeating.is_some_and(|time| time < AGAIN) => {}
-            // During a replay, killing the compiler would skip only one cell, so the interrupt waits for the code to run.
-            Phase::Compiling if repeating.is_some() => state.pending = true,
+            phase if repeating.is_some() => {
+                state.is_replay_interrupted = true;
+                state.pending = true;
+                // Killing the compiler would skip only one cell, so the interrupt waits for the code to run.
+                if phase == Phase::Running {
+                    self.0.signal(&state);
+                }
+            }
             Phase::Compiling => {
                 state.interrupted = true;
                 state.pending = true;

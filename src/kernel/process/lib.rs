@@ -3,6 +3,7 @@
 
 pub mod backtrace;
 pub mod bars;
+pub mod figures;
 pub mod functions;
 mod guard;
 pub mod listener;

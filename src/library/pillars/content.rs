@@ -1,5 +1,6 @@
 //! Content that the user has written or drawn by other means, such as HTML or an image.
 
+use crate::chart::drawing;
 use crate::display::{Bundle, Rich};
 
 /// Shows HTML text. Front ends do not run scripts in notebooks that are not trusted.
@@ -20,7 +21,7 @@ pub struct Html<T: AsRef<str>>(pub T);
 #[derive(Clone, Debug)]
 pub struct Markdown<T: AsRef<str>>(pub T);
 
-/// Shows a drawing given as SVG text.
+/// Shows a drawing given as SVG text. One that plotters has written also gets the outputs of a chart.
 #[derive(Clone, Debug)]
 pub struct Svg<T: AsRef<str>>(pub T);
 
@@ -46,7 +47,8 @@ impl<T: AsRef<str>> Rich for Markdown<T> {
 
 impl<T: AsRef<str>> Rich for Svg<T> {
     fn bundle(&self) -> Bundle {
-        Bundle::plain("<SVG>").with("image/svg+xml", self.0.as_ref())
+        let svg = self.0.as_ref();
+        drawing::of_svg(svg).unwrap_or_else(|| Bundle::plain("<SVG>")).with("image/svg+xml", svg)
     }
 }
 

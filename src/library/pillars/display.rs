@@ -80,7 +80,7 @@ impl Bundle {
         }
     }
 
-    fn media(&self) -> Media {
+    pub(crate) fn media(&self) -> Media {
         crate::tools::doubt::note_output(self.text("text/plain").unwrap_or_default());
         Media { data: self.data.clone(), metadata: self.metadata.clone() }
     }

@@ -34,3 +34,6 @@ pub const CLAIM: &str = "application/vnd.pillars.claim+json";
 
 /// The environment variable that tells the process of the cells the path of the kernel's program.
 pub const KERNEL: &str = "PILLARS_KERNEL_PROGRAM";
+
+/// The argument with which the program that runs cells only turns one figure of plotters into the outputs of a chart.
+pub const REDRAW: &str = "--redraw";

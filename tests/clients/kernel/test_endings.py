@@ -187,6 +187,24 @@ class Recovery(Kernel):
         self.run_cell("let begin = std::time::Instant::now();")
         self.assertIn("may have other values: `begin`", self.run_cell("std::process::abort();"))
 
+    def test_a_recovery_is_shown_and_an_interrupt_of_it_keeps_the_cause_of_the_crash(self) -> None:
+        # In a new process this cell waits for ever, so that only the interrupt can end the recovery.
+        self.run_cell("let quick = 1;")
+        self.run_cell(f'let slow = if std::fs::exists("out")? {{ std::thread::sleep({FOREVER}); 1 }} else {{ 2 }};')
+        (self.folder / "out").touch()
+
+        self.client.execute("fn deeper(n: u64) -> u64 { deeper(n + 1) + 1 } deeper(0)", allow_stdin=True)
+        lines = []
+        while "ename" not in (content := self.client.get_iopub_msg(timeout=120)["content"]):
+            line = content.get("data", {}).get("text/plain", "")
+            if "computing the variables again" in line:
+                lines.append(line)
+                self.manager.interrupt_kernel()
+
+        self.assertRegex(lines[0], r"(?s)stack overflow.*an interrupt now loses")
+        self.assertEqual(content["ename"], "Crashed")
+        self.assertRegex(content["evalue"], r"stack overflow.*the recovery was interrupted; `quick` was .*lost: `slow`")
+
 
 class Endings(Kernel):
     def test_a_writer_is_flushed_at_a_restart_at_clear_and_at_shutdown(self):

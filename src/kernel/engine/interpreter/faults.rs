@@ -1,13 +1,13 @@
 //! Reports panics and crashes, with backtraces that point at lines of cells.
 
-use super::Rust;
 use super::locations::with_places;
+use super::{Rust, status};
 use crate::definitions::Definitions;
 use crate::language::quoted;
 use crate::lines::{Lines, Place};
 use crate::process::{Death, backtrace};
 use pillars_ipc::{Fault, calls_in};
-use pillars_jupyter::CellError;
+use pillars_jupyter::{CellError, CellIo};
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -97,8 +97,19 @@ impl Rust {
 
     /// Computes the variables again after the process has died, and returns the cell's error. If a thread from an earlier cell
     /// caused the crash, `thread` is the shared library with that thread's code.
-    pub(super) fn died(&mut self, death: &Death, thread: Option<&Path>) -> CellError {
-        let message = match self.recover(thread) {
+    pub(super) fn died(
+        &mut self,
+        death: &Death,
+        thread: Option<&Path>,
+        io: &dyn CellIo,
+    ) -> CellError {
+        io.lost();
+        let how = if self.stopper.is_interrupted() {
+            "it did not stop after the interrupt".to_owned()
+        } else {
+            death.how()
+        };
+        let message = match status::while_recovering(io, &how, || self.recover(thread)) {
             Ok(message) => message,
             Err(reason) => {
                 self.session.lose(&|_| true);

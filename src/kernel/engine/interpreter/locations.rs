@@ -12,6 +12,8 @@ pub type PlaceOf<'a> = dyn Fn(&str, usize) -> Option<Place> + Sync + 'a;
 pub struct WithPlaces<'a> {
     pub io: &'a dyn CellIo,
     pub place_of: &'a PlaceOf<'a>,
+    /// Each rich output passes through this function first.
+    pub filter: &'a (dyn Fn(Media) -> Media + Sync),
 }
 
 /// Rewrites each `file.rs:line` and `file.rs:line:column` that is in a compiled file.
@@ -39,7 +41,8 @@ pub fn with_places(text: &str, place_of: &PlaceOf) -> String {
 }
 
 impl WithPlaces<'_> {
-    fn placed(&self, mut media: Media) -> Media {
+    fn placed(&self, media: Media) -> Media {
+        let mut media = (self.filter)(media);
         for content in media.data.values_mut() {
             if let Value::String(text) = content
                 && text.contains(".rs:")

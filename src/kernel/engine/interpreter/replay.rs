@@ -85,6 +85,7 @@ impl Rust {
                 && ledger.doubts.contains_key(&statics()),
             repeated: self.log.runs().map(|run| run.cell).collect(),
             with_effects,
+            was_interrupted: self.stopper.is_replay_interrupted(),
             took: begin.elapsed(),
         };
         Ok(report.message())

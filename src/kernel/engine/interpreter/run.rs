@@ -5,6 +5,7 @@ use super::locations::WithPlaces;
 use super::{Rust, not_started};
 use crate::compiler::{Compile as _, Compiler, FAST, Source};
 use crate::parse::{Split, words};
+use crate::process::figures::redrawn;
 use crate::process::listener::Answers;
 use crate::process::reader::comm_job;
 use crate::process::{Death, Ran};
@@ -77,8 +78,7 @@ impl Rust {
             if self.started.iter().any(|it| it.child.runs_with_effects().contains(&self.runs)) {
                 self.log_crash_after_effect(program);
             }
-            io.lost();
-            self.died(&death, left)
+            self.died(&death, left, io)
         })
     }
 
@@ -109,7 +109,11 @@ impl Rust {
         let begun = &mut || stopper.code_runs();
         let (programs, definitions) = (&self.programs, &self.session.definitions);
         let place_of = |file: &str, line: usize| place_of(programs, definitions, file, line);
-        let placed = WithPlaces { io, place_of: &place_of };
+        // After an interrupt the cell has only a second to end, and many of its figures may still be in the pipe.
+        let library = started.compiler.library();
+        let filter =
+            &|media| if stopper.is_interrupted() { media } else { redrawn(media, library) };
+        let placed = WithPlaces { io, place_of: &place_of, filter };
         let request = Request { run: self.runs, job };
         let ran = started.child.run(
             &request,
@@ -181,10 +185,7 @@ impl Rust {
         );
         match ran {
             Ran::Ended(end) => end.fault.map_or(Ok(()), |fault| Err(self.fault_error(fault, &[]))),
-            Ran::Died(death) => {
-                io.lost();
-                Err(self.died(&death, None))
-            }
+            Ran::Died(death) => Err(self.died(&death, None, io)),
         }
     }
 
@@ -225,10 +226,7 @@ impl Rust {
         match ran {
             Ran::Ended(Outcome { fault: Some(fault), .. }) => Err(self.fault_error(fault, &[])),
             Ran::Ended(Outcome { refused, .. }) => Ok(!refused),
-            Ran::Died(death) => {
-                io.lost();
-                Err(self.died(&death, None))
-            }
+            Ran::Died(death) => Err(self.died(&death, None, io)),
         }
     }
 }

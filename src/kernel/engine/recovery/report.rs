@@ -17,6 +17,7 @@ pub struct Report {
     /// The cells that ran again, and those that did not because of their effects.
     pub repeated: BTreeSet<CellNumber>,
     pub with_effects: BTreeSet<CellNumber>,
+    pub was_interrupted: bool,
     pub took: Duration,
 }
 
@@ -30,8 +31,10 @@ impl Report {
             count => Some(format!("for this, {count} earlier cells ran again")),
         };
         let statics = self.statics_may_differ.then(|| "statics may have other values".to_owned());
+        let interrupt = self.was_interrupted.then(|| "the recovery was interrupted".to_owned());
 
-        let variables = self.computed().into_iter().chain(lost).chain(self.doubts());
+        let variables =
+            interrupt.into_iter().chain(self.computed()).chain(lost).chain(self.doubts());
         Vec::from_iter(variables.chain(repeated).chain(statics).chain(self.effects())).join("; ")
     }
 

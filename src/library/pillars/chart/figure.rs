@@ -49,6 +49,10 @@ pub trait Picture {
     fn is_still(&self) -> bool {
         false
     }
+    /// Its SVG, if that exists already and need not be drawn.
+    fn own_svg(&self) -> Option<String> {
+        None
+    }
     /// Draws the figure on an area of its size, and returns the tooltips of its values.
     fn draw<DB: Canvas>(&self, area: &DrawingArea<DB, Shift>) -> Result<Vec<Tip>, Failure<DB>>;
 }
@@ -161,6 +165,9 @@ pub fn svg(picture: &impl Picture) -> String {
 }
 
 fn drawn(picture: &impl Picture) -> (String, Vec<Tip>) {
+    if let Some(svg) = picture.own_svg() {
+        return (svg, vec![]);
+    }
     let mut svg = String::new();
     let backend = SVGBackend::with_string(&mut svg, picture.size());
     let area = backend.into_drawing_area();

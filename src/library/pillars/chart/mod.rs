@@ -8,6 +8,7 @@ mod checks;
 mod compact;
 mod diagram;
 mod draw;
+pub(crate) mod drawing;
 pub(crate) mod figure;
 pub(crate) mod files;
 mod heat;

@@ -224,10 +224,10 @@ pub fn line<DB: Canvas>(
 /// Draws a solid line on a bitmap. Plotters draws a thick line by filling its outline. At a sharp corner with a short
 /// segment the outline crosses itself, which leaves spikes and holes. This function splits the line at such corners and
 /// covers each joint with a dot.
-fn solid_line<DB: DrawingBackend>(
+pub fn solid_line<DB: DrawingBackend>(
     area: &DrawingArea<DB, Shift>,
     mut points: Vec<(i32, i32)>,
-    colour: RGBColor,
+    colour: impl Color,
     width: u32,
 ) -> Result<(), Failure<DB>> {
     points.dedup();

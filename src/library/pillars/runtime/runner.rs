@@ -2,6 +2,7 @@
 //! loads cells and runs them one at a time, as the engine requests, and keeps their variables in
 //! between.
 
+use crate::chart::drawing;
 use crate::experiment::parts;
 use crate::{
     allocator, builds, calls, cell, comm, display, effects, hash_keys, requests, surroundings,
@@ -17,6 +18,10 @@ const ENTRY: &CStr = c"run_cell";
 /// Reads the engine's requests from the pipe whose number is in `PILLARS_CELL`, one line of JSON
 /// each, until the pipe is closed. Results are sent over the display channel.
 pub fn main() {
+    if std::env::args_os().nth(1).is_some_and(|argument| argument == pillars_ipc::REDRAW) {
+        return redraw();
+    }
+
     // SAFETY: this is the only call for `PILLARS_CELL`, so the descriptor gets exactly one owner.
     let Some(pipe) = (unsafe { pillars_unix::handed_over("PILLARS_CELL") }) else {
         eprintln!("this program runs the cells of a notebook; the kernel starts it");
@@ -52,6 +57,14 @@ pub fn main() {
         if let Err(reason) = ran {
             cell::refuse(&reason);
         }
+    }
+}
+
+/// Reads the HTML of a figure from standard input, and sends the outputs for it if plotters has drawn it.
+fn redraw() {
+    let html = std::io::read_to_string(std::io::stdin()).unwrap_or_default();
+    if let Some(bundle) = drawing::of_html(&html) {
+        display::send(&Message::Result(bundle.media()));
     }
 }
 
