@@ -7,6 +7,7 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::Once;
 
+use pillars_engine::kinds::{EXTENSIBLE, LIBRARY_DATA, LIBRARY_INSTANCES};
 use pillars_prebuild::{Library, Polars};
 
 /// Like a cell in its start: it names the library.
@@ -120,17 +121,25 @@ fn with_the_scope_of_macos_checkers_print_nothing_and_a_replay_prints_under_the_
     );
 }
 
-/// An auto trait holds only if it holds for every part of a type, and never for a trait object.
+/// An auto trait holds only if it holds for every part of a type, and never for a trait object. Those in which the
+/// extensible types keep a cell's code are excused.
 #[test]
 fn the_types_that_count_as_plain_data_hide_no_state() {
-    const PROBE: &str = "#![feature(auto_traits, negative_impls)]
+    const PROBE: &str = "#![feature(auto_traits, marker_trait_attr, negative_impls)]
         auto trait Data {}
         impl<T: ?Sized> !Data for std::cell::UnsafeCell<T> {}
-        impl<T: ?Sized + Data> Data for std::sync::Arc<T> {}
         fn probe<T: Data>() {}";
+    const STRICT: &str = "impl<T: ?Sized + Data> Data for std::sync::Arc<T> {}";
+    const LENIENT: &str = "#[marker] trait Excused {}
+        impl<T: ?Sized + Data> Excused for T {}
+        impl<T: ?Sized + Excused> Data for std::sync::Arc<T> {}";
     let (library, dir) = (library(), tempfile::tempdir().unwrap());
-    let errors = |types: &[&str]| {
-        let text = format!("{PROBE} fn main() {{ probe::<({},)>() }}", types.join(", "));
+    let errors = |types: &[&str], objects: &[&str]| {
+        let excused: String =
+            objects.iter().map(|it| format!("impl Excused for {it} {{}}")).collect();
+        let rule = if objects.is_empty() { STRICT } else { LENIENT };
+        let text =
+            format!("{PROBE} {rule} {excused} fn main() {{ probe::<({},)>() }}", types.join(", "));
         fs::write(dir.path().join("probe.rs"), text).unwrap();
         let mut rustc = Command::new(&library.toolchain().rustc);
         rustc.args(["--edition=2024", "--emit=metadata", "-Awarnings", "probe.rs"]);
@@ -138,9 +147,12 @@ fn the_types_that_count_as_plain_data_hide_no_state() {
         String::from_utf8(rustc.output().unwrap().stderr).unwrap()
     };
 
-    assert_eq!(errors(&pillars_engine::kinds::LIBRARY_DATA), "");
+    assert_eq!(errors(&[LIBRARY_DATA, LIBRARY_INSTANCES].concat(), &[]), "");
+    for family in EXTENSIBLE {
+        assert_eq!(errors(family.types, family.objects), "");
+    }
     for hiding in ["pillars::real::Relay", "pillars::work::LoadBalancingPolicy"] {
-        assert!(errors(&[hiding]).contains("E0277"), "{hiding}");
+        assert!(errors(&[hiding], &[]).contains("E0277"), "{hiding}");
     }
 }
 

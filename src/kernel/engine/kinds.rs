@@ -1,6 +1,9 @@
 //! Classifies variables by their types. The kernel and `pillars export` both decide by these tables.
 
+mod library;
+
 use crate::parse::{MethodCall, has_word, words};
+pub use library::{EXTENSIBLE, Extensible, LIBRARY_DATA, LIBRARY_INSTANCES};
 
 /// A kind of guard: a value that holds a lock, or a borrow of a `RefCell`.
 pub struct Guard {
@@ -79,34 +82,25 @@ pub enum Content {
     Unknown,
 }
 
-/// The library's types that are plain data. `tests/kernel/prebuilt.rs` has the compiler confirm that.
-pub const LIBRARY_DATA: [&str; 12] = [
-    "pillars::chart::Chart",
-    "pillars::chart::HeatMap",
-    "pillars::experiment::Sweep",
-    "pillars::prelude::Distribution",
-    "pillars::prelude::Estimate",
-    "pillars::prelude::Estimates",
-    "pillars::prelude::Histogram",
-    "pillars::prelude::Measured",
-    "pillars::prelude::Rng",
-    "pillars::prelude::Scenario",
-    "pillars::prelude::Theory",
-    "pillars::prelude::Trials",
-];
+/// Whether the type with this path is plain data if its arguments are. The `extensible` types of the library count as such.
+/// A bare name is taken for that of the prelude.
+pub fn is_data(path: &str, extensible: &[&str]) -> bool {
+    let mut of_library = LIBRARY_DATA.iter().chain(extensible);
+    match path.contains("::") {
+        _ if is_standard_data(path) => true,
+        true => of_library.any(|it| *it == path),
+        false => of_library.any(|it| it.rsplit("::").next() == Some(path)),
+    }
+}
 
-/// Whether the type with this path is plain data if its arguments are. A bare name is taken for that of the prelude.
-pub fn is_data(path: &str) -> bool {
+/// The same for the types of the standard library alone.
+pub fn is_standard_data(path: &str) -> bool {
     const STANDARD: &str = "bool char f32 f64 i8 i16 i32 i64 i128 isize u8 u16 u32 u64 u128 usize str \
         BTreeMap BTreeSet BinaryHeap Box Duration HashMap HashSet Instant LinkedList Option Ordering Path PathBuf \
         Range RangeInclusive Result Reverse SocketAddr String SystemTime Vec VecDeque";
     match path.rsplit_once("::") {
-        Some((_, name)) if path.starts_with("std::") => has_word(STANDARD, name),
-        Some(_) => LIBRARY_DATA.contains(&path),
-        None => {
-            has_word(STANDARD, path)
-                || LIBRARY_DATA.iter().any(|it| it.rsplit("::").next() == Some(path))
-        }
+        Some((_, name)) => path.starts_with("std::") && has_word(STANDARD, name),
+        None => has_word(STANDARD, path),
     }
 }
 

@@ -2,7 +2,8 @@
 //! *effect*, and then calls the real function by the address that it had before anything was redirected. A call by its name
 //! would lead back to the stand-in if the standard library is linked into the same library as this crate, as with Debian's Rust.
 
-use libc::{iovec, mode_t, msghdr, pthread_attr_t, pthread_t, sockaddr, socklen_t};
+use libc::{gid_t, iovec, mode_t, msghdr, off_t, pthread_attr_t, pthread_t};
+use libc::{sockaddr, socklen_t, timespec, timeval, uid_t};
 use std::cell::Cell;
 use std::ffi::{CStr, OsStr, c_char, c_int, c_uint, c_void};
 use std::os::unix::ffi::OsStrExt as _;
@@ -162,13 +163,49 @@ pub fn reporting_effects(observer: Observer) -> Vec<(usize, usize)> {
         rename(from: Text, to: Text) -> c_int = { uses(from, true); uses(to, true) };
         symlink(target: Text, path: Text) -> c_int = uses(path, true);
         unlink(path: Text) -> c_int = uses(path, true);
-        chmod(path: Text, mode: mode_t) -> c_int = report(Other);
-        fchmod(file: c_int, mode: mode_t) -> c_int = report(Other);
+        link(from: Text, to: Text) -> c_int = uses(to, true);
+        mkdirat(at: c_int, path: Text, mode: mode_t) -> c_int = report(Other);
+        mkfifo(path: Text, mode: mode_t) -> c_int = report(Other);
+        renameat(at: c_int, from: Text, to_at: c_int, to: Text) -> c_int = report(Other);
+        symlinkat(target: Text, at: c_int, path: Text) -> c_int = report(Other);
         linkat(at: c_int, from: Text, to_at: c_int, to: Text, flags: c_int) -> c_int = report(Other);
         rmdir(path: Text) -> c_int = report(Other);
         unlinkat(at: c_int, path: Text, flags: c_int) -> c_int = report(Other);
         write(file: c_int, bytes: *const c_void, count: usize) -> isize = writes_to(file);
         writev(file: c_int, parts: *const iovec, count: c_int) -> isize = writes_to(file);
+    };
+    // Most of these work on a file that was opened only for reading, which is no effect by itself.
+    let metadata = stand_ins! {
+        chmod(path: Text, mode: mode_t) -> c_int = report(Other);
+        fchmod(file: c_int, mode: mode_t) -> c_int = report(Other);
+        fchmodat(at: c_int, path: Text, mode: mode_t, flags: c_int) -> c_int = report(Other);
+
+        chown(path: Text, user: uid_t, group: gid_t) -> c_int = report(Other);
+        lchown(path: Text, user: uid_t, group: gid_t) -> c_int = report(Other);
+        fchown(file: c_int, user: uid_t, group: gid_t) -> c_int = report(Other);
+        fchownat(at: c_int, path: Text, user: uid_t, group: gid_t, flags: c_int) -> c_int = report(Other);
+
+        utime(path: Text, times: *const libc::utimbuf) -> c_int = report(Other);
+        utimes(path: Text, times: *const timeval) -> c_int = report(Other);
+        lutimes(path: Text, times: *const timeval) -> c_int = report(Other);
+        futimes(file: c_int, times: *const timeval) -> c_int = report(Other);
+        futimens(file: c_int, times: *const timespec) -> c_int = report(Other);
+        utimensat(at: c_int, path: Text, times: *const timespec, flags: c_int) -> c_int = report(Other);
+
+        truncate(path: Text, length: off_t) -> c_int = uses(path, true);
+        ftruncate(file: c_int, length: off_t) -> c_int = report(Other);
+        fallocate(file: c_int, mode: c_int, start: off_t, length: off_t) -> c_int = report(Other);
+        posix_fallocate(file: c_int, start: off_t, length: off_t) -> c_int = report(Other);
+
+        setxattr(path: Text, name: Text, value: *const c_void, size: usize, flags: c_int) -> c_int =
+            report(Other);
+        lsetxattr(path: Text, name: Text, value: *const c_void, size: usize, flags: c_int) -> c_int =
+            report(Other);
+        fsetxattr(file: c_int, name: Text, value: *const c_void, size: usize, flags: c_int) -> c_int =
+            report(Other);
+        removexattr(path: Text, name: Text) -> c_int = report(Other);
+        lremovexattr(path: Text, name: Text) -> c_int = report(Other);
+        fremovexattr(file: c_int, name: Text) -> c_int = report(Other);
     };
     let sockets = stand_ins! {
         socket(domain: c_int, kind: c_int, protocol: c_int) -> c_int = report(Other);
@@ -195,5 +232,5 @@ pub fn reporting_effects(observer: Observer) -> Vec<(usize, usize)> {
             arguments: *const *mut c_char, environment: *const *mut c_char
         ) -> c_int = report(Other);
     };
-    [&by_hand[..], &files, &sockets, &programs].concat()
+    [&by_hand[..], &files, &metadata, &sockets, &programs].concat()
 }

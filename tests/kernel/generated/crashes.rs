@@ -4,9 +4,11 @@
 //! The recovery must change no file, and send no request.
 
 use crate::generator::Generator;
-use crate::seeds::{seeds, set_up, set_up_valgrind};
+use crate::seeds::{below, seeds, set_up, set_up_valgrind};
 use crate::{Notebook, check};
-use std::collections::BTreeMap;
+use pillars_engine::kinds::{EXTENSIBLE, LIBRARY_DATA, LIBRARY_INSTANCES};
+use pillars_engine::mir_types::without_paths;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write as _;
 use std::net::TcpListener;
 use std::ops::Range;
@@ -47,7 +49,47 @@ fn request(port: u16) -> u32 {
     std::io::Read::bytes(stream).next().unwrap().unwrap().into()
 }
 ---
+fn moody() -> Queue {
+    let calls = std::sync::atomic::AtomicU32::new(0);
+    Queue::mm1(0.5, 1.0).balking(move |_| 9.0 / f64::from(9 + calls.fetch_add(1, std::sync::atomic::Ordering::Relaxed)))
+}
+---
+fn waited(queue: &Queue) -> f64 { queue.theory().unwrap().wait }
+---
 thread_local! { static TOTAL: Cell<u32> = Cell::new(0); }"#;
+
+/// What the values in `library.txt` are made with.
+const LIBRARY_HELPERS: &str = "
+use pillars::state::{placement::HotShard, staleness::PbsRun};
+use pillars::truth::{commit::SagaResult, time::KeySurvey};
+use pillars::work::{Jobs, Latencies};
+fn few() -> Trials { Trials::new(2, 50) }
+fn law() -> Distribution { Distribution::exponential(1.0) }
+fn queue() -> Queue { Queue::mm1(0.5, 1.0) }
+fn scenario() -> Scenario { Scenario::nodes(3).until(100.0) }
+fn results() -> ScenarioResults<KeyValueSpec> { scenario().survey(Abd::new, 2) }
+data! { struct Blank { idle: bool } }
+impl Actor for Blank {
+    type Object = RegisterSpec;
+    type Message = bool;
+    fn on_request(&mut self, id: Request, _: RegisterCall, cx: &mut Context<Self>) { cx.refuse(id) }
+    fn on_message(&mut self, _: usize, _: bool, _: &mut Context<Self>) {}
+}
+fn register() -> System<RegisterSpec> { System::of(3, |_| Blank { idle: true }) }";
+
+/// A line of `library.txt`: a type, and an expression of that type.
+struct Sample {
+    of: &'static str,
+    value: &'static str,
+}
+
+fn samples() -> Vec<Sample> {
+    let lines = include_str!("library.txt").lines().skip_while(|line| !line.is_empty());
+    lines
+        .filter_map(|line| line.split_once(" = "))
+        .map(|(of, value)| Sample { of, value })
+        .collect()
+}
 
 /// The generator's cells in a session. Each of their statements becomes a cell of its own.
 const CELLS: usize = 16;
@@ -104,11 +146,50 @@ fn session(seed: u64, notebook: &mut Notebook) -> Result<(), String> {
     let mut generator = Generator::new(include_str!("crashes.txt"), seed, false);
     let place = 1 + generator.below(CELLS);
     let before: Vec<String> = (0..place).flat_map(|_| generator.cell()).collect();
-    let shows = generator.show_all();
+    crash_after(&before, &generator.show_all(), seed, notebook)
+}
 
-    let sound = World::after(&before, notebook)?;
-    let old = values(&shows, notebook)?;
-    let world = World::after(&before, notebook)?;
+/// A session with a value of each of these types of the library. Cells with effects use them, in one of several ways for each.
+fn library_session(samples: &[Sample], seed: u64, notebook: &mut Notebook) -> Result<(), String> {
+    // Each way has a statement that makes `$`, one with an effect, and the sign with which the value is shown.
+    const WAYS: [[&str; 3]; 3] = [
+        ["let $ = vec![@];", "note(&$[0]);", "=="],
+        ["let $ = (Some(Box::new(@)), 1);", "note(&$.0.as_deref());", "=="],
+        ["let mut $ = vec![@, @];", "note(&$.pop());", "="],
+    ];
+    let (mut state, mut cells) = (seed, [String::new(), String::new(), String::new()]);
+    for (at, Sample { of, value }) in samples.iter().enumerate() {
+        let typed = format!("std::convert::identity::<{of}>({value})");
+        let ways = [["let $ = @;", "note(&$);", "=="], WAYS[below(&mut state, WAYS.len())]];
+        for (name, [makes, uses, sign]) in
+            [format!("alone{at}"), format!("held{at}")].iter().zip(ways)
+        {
+            let shows = format!("println!(\"${sign}{{:?}}\", format!(\"{{$:?}}\"));");
+            for (cell, statement) in cells.iter_mut().zip([makes, uses, &shows]) {
+                cell.push_str(&(statement.replace('$', name).replace('@', &typed) + "\n"));
+            }
+        }
+    }
+
+    let [makes, uses, shows] = cells;
+    let before = [LIBRARY_HELPERS.to_owned(), makes, uses];
+    crash_after(&before, std::slice::from_ref(&shows), seed, notebook)?;
+
+    // A cell that had failed in both runs would have left nothing to compare.
+    let shown = notebook.printed.lines().filter(|line| line.starts_with("alone")).count();
+    (shown == samples.len()).then_some(()).ok_or(format!("only {shown} values were shown"))
+}
+
+/// Runs these cells with and without a crash after them, and compares what the cells in `shows` print.
+fn crash_after(
+    before: &[String],
+    shows: &[String],
+    seed: u64,
+    notebook: &mut Notebook,
+) -> Result<(), String> {
+    let sound = World::after(before, notebook)?;
+    let old = values(shows, notebook)?;
+    let world = World::after(before, notebook)?;
     let (files, requests) = (world.files(), world.requests.load(SeqCst));
 
     // The second crash tests the log that the first recovery leaves.
@@ -123,7 +204,7 @@ fn session(seed: u64, notebook: &mut Notebook) -> Result<(), String> {
         return Err("the recovery has changed a file or sent a request".to_owned());
     }
 
-    let new = values(&shows, notebook)?;
+    let new = values(shows, notebook)?;
     for (name, value) in &old {
         let (is_pure, is_named) = (value.starts_with('='), named.contains(&format!("`{name}`")));
         if is_pure && is_named || !is_named && new.get(name) != Some(value) {
@@ -150,6 +231,22 @@ fn check_sessions(usual: Range<u64>) {
 fn a_recovery_does_no_harm() {
     let _turn = set_up("");
     check_sessions(0..8);
+}
+
+#[test]
+fn each_type_of_plain_data_has_a_sample() {
+    let extensible = EXTENSIBLE.iter().flat_map(|family| family.types);
+    let listed = LIBRARY_DATA.iter().chain(LIBRARY_INSTANCES).chain(extensible);
+    let listed: BTreeSet<String> = listed.map(|path| without_paths(path)).collect();
+    assert_eq!(listed, samples().iter().map(|it| it.of.to_owned()).collect());
+}
+
+#[test]
+fn the_librarys_plain_data_comes_back_without_a_doubt() {
+    let _turn = set_up("");
+    let (samples, seeds) = (samples(), [0, 1]);
+    let halves: Vec<&[Sample]> = samples.chunks(samples.len().div_ceil(2)).collect();
+    check(&seeds, |notebook, at| library_session(halves[at], seeds[at], notebook));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use super::Definitions;
 use super::definition::{Definition, is_of_type};
 use super::text::parse;
 use crate::compiler::CRATE_PREFIX;
-use crate::kinds::{Content, is_data, is_opaque, is_shared};
+use crate::kinds::{Content, LIBRARY_INSTANCES, is_data, is_opaque, is_shared, is_standard_data};
 use crate::parse::{Kind, has_word, words};
 use ra_ap_syntax::SyntaxKind::{
     DYN_TRAIT_TYPE, FN_PTR_TYPE, IMPL_TRAIT_TYPE, MACRO_TYPE, MUT_KW, PTR_TYPE, UNION,
@@ -15,13 +15,22 @@ use std::collections::BTreeSet;
 impl Definitions {
     /// What the values of a type contain. The name is the compiler's.
     pub fn content(&self, type_name: &str) -> Content {
+        self.content_with(type_name, &[])
+    }
+
+    /// The same for a value in which these `extensible` types of the library hold none of the user's code.
+    pub fn content_with(&self, type_name: &str, extensible: &[&str]) -> Content {
         let mut seen = BTreeSet::new();
         let is_known = |path: &str| match own_name(path) {
-            Some(name) => self.is_data(name, &mut seen),
-            None => is_data(path),
+            Some(name) => {
+                self.own_type(name).is_some() && self.is_data(name, extensible, &mut seen)
+            }
+            None => is_data(path, extensible),
         };
+        let rest =
+            LIBRARY_INSTANCES.iter().fold(type_name.to_owned(), |rest, it| rest.replace(it, "()"));
         let is_hidden = is_opaque(type_name) || self.older_name(type_name).is_some();
-        if !is_hidden && paths(type_name).all(is_known) {
+        if !is_hidden && paths(&rest).all(is_known) {
             return Content::Data;
         }
 
@@ -39,15 +48,17 @@ impl Definitions {
         is_opaque(type_name) || paths(type_name).any(|it| it.contains("::") && !is_built_in(it))
     }
 
+    fn own_type(&self, name: &str) -> Option<&Definition> {
+        self.list.iter().find(|it| is_of_type(&it.item, name)).map(|it| &**it)
+    }
+
     /// Whether a path in a definition names plain data. The types in `seen` are being looked at already.
-    fn is_data(&self, path: &str, seen: &mut BTreeSet<String>) -> bool {
+    fn is_data(&self, path: &str, extensible: &[&str], seen: &mut BTreeSet<String>) -> bool {
         if !seen.insert(path.to_owned()) {
             return true;
         }
-        let Some(own) = self.list.iter().find(|it| is_of_type(&it.item, path)) else {
-            let may_give =
-                |it: &Definition| it.item.kind == Kind::Module && it.inner.contains(path);
-            return is_data(path) && !self.list.iter().any(|it| may_give(it));
+        let Some(own) = self.own_type(path) else {
+            return is_data(path, extensible) && !self.list.iter().any(|it| may_give(it, path));
         };
 
         let text = &own.item.piece.text;
@@ -55,12 +66,39 @@ impl Definitions {
             it.words.contains("Drop") && (it.words.contains(path) || it.item.kind == Kind::Macro)
         };
         match own.item.kind {
-            Kind::Import => paths(text).find(|it| it.contains("::")).is_some_and(is_data),
+            Kind::Import => {
+                paths(text).find(|it| it.contains("::")).is_some_and(|it| is_data(it, extensible))
+            }
             Kind::Type if !self.list.iter().any(|it| may_drop(it)) => {
                 let parts = own.parts.get_or_init(|| parts_of(text)).as_ref();
-                parts.is_some_and(|parts| parts.iter().all(|part| self.is_data(part, seen)))
+                parts.is_some_and(|parts| {
+                    parts.iter().all(|part| self.is_data(part, extensible, seen))
+                })
             }
             _ => false,
+        }
+    }
+}
+
+/// Whether a definition may give this name to another type than the prelude's, without saying so. The library has common
+/// names, such as `Queue` and `Table`, which a macro or another crate may well use too.
+fn may_give(definition: &Definition, name: &str) -> bool {
+    let is_of_library = !is_standard_data(name) && !name.contains("::");
+    let is_foreign = |path: &str| {
+        let is_of_enum =
+            path.rsplit("::").nth(1).is_some_and(|it| it.starts_with(char::is_uppercase));
+        path.contains("::")
+            && !is_of_enum
+            && !path.starts_with("std::")
+            && !path.starts_with("pillars::prelude::")
+    };
+    match definition.item.kind {
+        Kind::Module => definition.inner.contains(name),
+        Kind::Macro => is_of_library && definition.words.contains(name),
+        _ => {
+            is_of_library
+                && definition.is_glob()
+                && paths(&definition.item.piece.text).any(is_foreign)
         }
     }
 }
@@ -114,6 +152,10 @@ mod tests {
             ("use std::time::Duration as Time; struct T(Time, Estimate);", true),
             ("use std::cell::Cell as Vec; struct T(Vec<u8>);", false),
             ("type Count = std::cell::Cell<u8>; struct T(Count);", false),
+            ("use std::collections::*; use Shape::*; struct T(Network);", true),
+            ("use other::*; struct T(Network);", false),
+            ("macro_rules! make { () => { struct Network(Cell<u8>); } } struct T(Network);", false),
+            ("struct T(Queue);", false),
             ("struct T(Box<dyn Fn()>);", false),
             ("struct T<'a>(&'a mut u8);", false),
             ("struct T<I: Iterator>(I::Item);", false),
@@ -138,6 +180,9 @@ mod tests {
             ("&mut u8", Content::Unknown),
             ("*const u8", Content::Unknown),
             ("other::Vec<u8>", Content::Unknown),
+            ("cell_0123456789ab::Network", Content::Unknown),
+            ("pillars::prelude::Outcome<pillars::prelude::RegisterSpec>", Content::Data),
+            ("pillars::prelude::Outcome<u8>", Content::Unknown),
         ] {
             assert_eq!(Definitions::default().content(name), content, "{name}");
         }

@@ -3,13 +3,14 @@
 use super::Rust;
 use super::run::Ended;
 use crate::definitions::Definitions;
-use crate::kinds::{Content, EFFECTS, OF_THREADS};
+use crate::kinds::{Content, EFFECTS, EXTENSIBLE, OF_THREADS};
 use crate::parse::has_word;
 use crate::recovery::log::{Event, LoggedRun, Replay, Value, statics};
 use crate::statements::Program;
 use crate::variable::Id;
 use pillars_ipc::Outcome;
 use pillars_jupyter::Cell;
+use std::collections::BTreeSet;
 
 impl Rust {
     /// Whether the code of a program, or of the definitions that it needs, has this word.
@@ -42,7 +43,8 @@ impl Rust {
         let uses_added_crate = added.iter().any(|it| self.mentions(program, &it.name));
         let mut access = program.access.clone();
         access.touched.extend((program.has_statics || uses_added_crate).then(statics));
-        self.classify(program, uses_added_crate);
+        let unextended = self.unextended(program, &access.touched);
+        self.classify(program, uses_added_crate, &unextended);
 
         let may_change = |id: &&Id| {
             let is_written = access.used.contains(id) && !program.unchanged.contains(&id.name);
@@ -71,17 +73,42 @@ impl Rust {
         self.log.events.extend(outcome.surroundings.clone().map(Event::Enter));
     }
 
+    /// The extensible types, such as `Queue`, whose new values cannot get the user's code from this program. It can get there
+    /// through a hook that the program names, or from a value that has it from an earlier run.
+    fn unextended(&mut self, program: &Program, touched: &BTreeSet<Id>) -> Vec<&'static str> {
+        let meets_only_data = touched.iter().all(|id| self.log.is_data(id));
+        let mut types = vec![];
+        for family in &EXTENSIBLE {
+            let named = family.hooks.iter().copied().filter(|hook| self.mentions(program, hook));
+            let named: Vec<&str> = named.collect();
+            let was_named = family.hooks.iter().any(|hook| self.log.hooks.contains(hook));
+            if named.is_empty() && (meets_only_data || !was_named) {
+                types.extend(family.types);
+            }
+            self.log.hooks.extend(named);
+        }
+        types
+    }
+
     /// Records what the values are that a program touches or makes.
-    fn classify(&mut self, program: &Program, uses_added_crate: bool) {
+    fn classify(&mut self, program: &Program, uses_added_crate: bool, unextended: &[&str]) {
         let (session, touched) = (&self.session, &program.access.touched);
         // A closure or a trait object may take in whatever the run can get hold of.
         let meets_destructor = uses_added_crate
             || self.mentions(program, "Drop")
             || touched.iter().any(|id| self.log.value(id).has_destructor);
 
+        let all: Vec<&str> = EXTENSIBLE.iter().flat_map(|it| it.types).copied().collect();
         let earlier = touched.iter().filter_map(|id| session.variable(id));
         for variable in earlier.chain(program.effect.bound.values()) {
-            let content = session.content(variable);
+            // Only a variable that cannot be assigned is sure to stay without the user's code.
+            let extensible = match self.log.values.get(&variable.id) {
+                _ if variable.mutable => &[],
+                Some(known) if known.content == Content::Data => &all[..],
+                Some(_) => &[],
+                None => unextended,
+            };
+            let content = session.definitions.content_with(&variable.type_name, extensible);
             let value = Value {
                 content,
                 is_mutable: variable.mutable,

@@ -16,6 +16,8 @@ use std::time::Duration;
 pub struct Log {
     pub events: Vec<Event>,
     pub values: BTreeMap<Id, Value>,
+    /// The hooks of the library's extensible types that some run has named.
+    pub hooks: BTreeSet<&'static str>,
 }
 
 #[derive(Clone, Debug)]
