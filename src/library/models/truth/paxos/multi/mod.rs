@@ -1,6 +1,8 @@
 //! Multi-Paxos: a log of decisions under one leader (Lamport, 2001, section 3; Van Renesse and
 //! Altinbuken, 2015), which implements a key-value store.
 
+mod retransmission;
+
 use super::command::{Command, ReplicatedLog, Store};
 use super::flaw::PaxosFlaw;
 use super::multi_message::MultiPaxosMessage::{
@@ -13,12 +15,13 @@ use super::tenure::Chronicle;
 use pillars_core::checks::positive;
 use pillars_tools::cluster::{Outbox, Property, Replica, Request, Setting, compiled_here};
 use pillars_tools::consistency::{KeyValueCall, KeyValueSpec};
+use retransmission::{RetransmissionTimer, RoundTrips};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of the periodic timer. Other numbers belong to elections.
 const TICK: u64 = 0;
-/// The most slots that are sent at a time to a replica that is missing some.
-const HELPING: u64 = 64;
+/// The most slots or calls that are sent again at a time, so that a backlog does not flood the network.
+const BATCH: usize = 64;
 
 /// A replica of a key-value store that orders all commands, reads included, in a log by
 /// Multi-Paxos. Use it with a `Scenario`.
@@ -27,6 +30,10 @@ const HELPING: u64 = 64;
 ///
 /// By default a quorum is a majority, the leader sends a heartbeat every 20 ms, and a replica that
 /// has not received one for 100 to 200 ms stands for election. Node 0 does so at the beginning.
+///
+/// A message is sent again only when it is overdue: after four times the shortest of the recent round
+/// trips, but no sooner than after one heartbeat. Each repetition doubles that time, up to the
+/// election timeout.
 ///
 /// ```
 /// # use pillars_tools::cluster::Scenario;
@@ -52,11 +59,24 @@ pub struct MultiPaxos {
     round: u64,
     /// The calls of this node's clients, with the numbers of their requests.
     asked: Vec<(usize, KeyValueCall)>,
-    waiting: BTreeMap<usize, (Request, KeyValueCall)>,
+    waiting: BTreeMap<usize, WaitingCall>,
+    /// How long this node's proposals have waited for a quorum, and its forwarded calls for their replies.
+    proposal_times: RoundTrips,
+    forwarding_times: RoundTrips,
+    /// A number of slots that a leader has executed and this node had not, and the timer of their decisions.
+    missing: Option<(u64, RetransmissionTimer)>,
     role: Role,
     leader: Option<usize>,
     election: u64,
     chronicle: Option<Chronicle>,
+}
+
+/// A client's call that has not been answered. It has a timer once it has been forwarded to another node.
+#[derive(Clone, Debug)]
+struct WaitingCall {
+    request: Request,
+    call: KeyValueCall,
+    timer: Option<RetransmissionTimer>,
 }
 
 #[derive(Clone, Debug)]
@@ -71,8 +91,8 @@ struct Leadership {
     ballot: Ballot,
     /// The first free slot.
     next: u64,
-    /// For each open slot, the proposed command and the replicas that have accepted it.
-    open: BTreeMap<u64, (Command, Vec<usize>)>,
+    /// For each open slot, the proposed command, the replicas that have accepted it, and its timer.
+    open: BTreeMap<u64, (Command, Vec<usize>, RetransmissionTimer)>,
     /// The calls that are in the log already.
     known: BTreeSet<(usize, usize)>,
 }
@@ -92,6 +112,9 @@ impl MultiPaxos {
             round: 0,
             asked: vec![],
             waiting: BTreeMap::new(),
+            proposal_times: RoundTrips::default(),
+            forwarding_times: RoundTrips::default(),
+            missing: None,
             role: Role::Follower,
             leader: None,
             election: 0,
@@ -251,7 +274,8 @@ impl MultiPaxos {
         if let Command::Call { node, number, .. } = command {
             leader.known.insert((node, number));
         }
-        leader.open.insert(slot, (command, vec![]));
+        let timer = self.proposal_times.start_timer(out.now(), self.heartbeat, self.timeout);
+        leader.open.insert(slot, (command, vec![], timer));
         self.tell_all(Accept { ballot, slot, command }, out);
     }
 
@@ -270,11 +294,14 @@ impl MultiPaxos {
     /// Forwards a call to the leader, if one is known.
     fn asks(&mut self, number: usize, out: &mut Outbox<Self>) {
         let Some(leader) = self.leader else { return };
-        let Some(&(_, call)) = self.waiting.get(&number) else { return };
-        let command = Command::Call { node: out.node(), number, call };
+        let Some(waiting) = self.waiting.get_mut(&number) else { return };
+        let timer = self.forwarding_times.start_timer(out.now(), self.heartbeat, self.timeout);
+        waiting.timer = (leader != out.node()).then_some(timer);
+        let command = Command::Call { node: out.node(), number, call: waiting.call };
         self.tell(leader, Forward { command }, out);
     }
 
+    /// Forwards all waiting calls to a new leader.
     fn asks_again(&mut self, out: &mut Outbox<Self>) {
         let numbers: Vec<usize> = self.waiting.keys().copied().collect();
         for number in numbers {
@@ -288,12 +315,13 @@ impl MultiPaxos {
         if leader.ballot != ballot {
             return;
         }
-        let Some((command, votes)) = leader.open.get_mut(&slot) else { return };
+        let Some((command, votes, timer)) = leader.open.get_mut(&slot) else { return };
         if !votes.contains(&from) || self.flaw == Some(PaxosFlaw::CountsTwice) {
             votes.push(from);
         }
         if votes.len() >= quorum {
             let command = *command;
+            self.proposal_times.record_answer(*timer, out.now());
             leader.open.remove(&slot);
             self.tell_all(Chosen { slot, command }, out);
         }
@@ -305,8 +333,11 @@ impl MultiPaxos {
         while let Some(command) = self.chosen.get(&self.store.applied()) {
             let Some((node, number, reply)) = self.store.apply(command) else { continue };
             if node == out.node()
-                && let Some((request, _)) = self.waiting.remove(&number)
+                && let Some(WaitingCall { request, timer, .. }) = self.waiting.remove(&number)
             {
+                if let Some(timer) = timer {
+                    self.forwarding_times.record_answer(timer, out.now());
+                }
                 out.reply(request, reply);
             }
         }
@@ -349,7 +380,7 @@ impl Replica for MultiPaxos {
     fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
         let number = request.number();
         self.asked.push((number, call));
-        self.waiting.insert(number, (request, call));
+        self.waiting.insert(number, WaitingCall { request, call, timer: None });
         self.asks(number, out);
     }
 
@@ -377,7 +408,7 @@ impl Replica for MultiPaxos {
             }
             Leads { ballot, applied } => {
                 self.hears_of_leader(from, ballot, out);
-                if applied > self.store.applied() {
+                if self.are_decisions_overdue(applied, out.now()) {
                     self.tell(from, Lacks { from: self.store.applied() }, out);
                 }
             }
@@ -392,7 +423,7 @@ impl Replica for MultiPaxos {
             Forward { command } => self.takes(command, out),
             Chosen { slot, command } => self.learns(slot, command, out),
             Lacks { from: first } => {
-                for (slot, command) in self.chosen.range(first..first + HELPING) {
+                for (slot, command) in self.chosen.range(first..first + BATCH as u64) {
                     out.send(from, Chosen { slot: *slot, command: *command });
                 }
             }
@@ -407,24 +438,16 @@ impl Replica for MultiPaxos {
             return;
         }
         out.set_timer(self.heartbeat, TICK);
-        match &self.role {
-            Role::Leader(leader) => {
-                let ballot = leader.ballot;
-                out.broadcast(Leads { ballot, applied: self.store.applied() });
-                // Repeats messages that may have been lost.
-                for (slot, (command, votes)) in &leader.open {
-                    for to in (0..out.nodes()).filter(|to| !votes.contains(to)) {
-                        out.send(to, Accept { ballot, slot: *slot, command: *command });
-                    }
-                }
-            }
-            _ => self.asks_again(out),
+        if let Role::Leader(Leadership { ballot, .. }) = self.role {
+            out.broadcast(Leads { ballot, applied: self.store.applied() });
         }
+        self.resend_overdue(out);
     }
 
     fn restart(&mut self, out: &mut Outbox<Self>) {
         (self.role, self.leader) = (Role::Follower, None);
         self.waiting.clear();
+        (self.proposal_times, self.forwarding_times, self.missing) = Default::default();
         match self.flaw {
             Some(PaxosFlaw::ForgetsPromises) => self.promised = (0, 0),
             Some(PaxosFlaw::ForgetsAccepted) => {
