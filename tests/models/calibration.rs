@@ -1,6 +1,7 @@
 //! How often an interval misses the exact value without a doubt. docs/estimates.md has the table.
 
 use pillars_models::data;
+use pillars_models::state::protocols::{Dynamo, LastWriterWins};
 use pillars_models::state::quorum::{Node, QuorumSystem};
 use pillars_models::tools::actor::{Actor, Context, System};
 use pillars_models::tools::cluster::{Request, Scenario, ScenarioResults};
@@ -270,11 +271,45 @@ fn requests(report: &mut Report) {
     }
 }
 
+/// Two nodes get 200 requests in a second, half of which are writes.
+fn stores(report: &mut Report) {
+    let trials = Trials::new(10, 200);
+    let pair = Scenario::nodes(2).arrivals(Arrivals::poisson(0.2));
+
+    for (keys, lag) in [(1, 5.0), (100, 300.0), (10_000, 300.0)] {
+        let scenario = pair.clone().keys(keys).latency(Distribution::deterministic(lag));
+        let simulate = |trials: Trials| {
+            let scenario = scenario.clone().settling(490.0).seed(trials.seed);
+            scenario.survey(LastWriterWins::new, trials.replications)
+        };
+
+        // A read is stale if the latest write of its key is younger than the lag, and went to the other node. At the
+        // start of a run, less than a lag has passed.
+        let rate = 0.1 / keys as f64;
+        let is_young = 1.0 - f64::exp(-rate * lag);
+        let stale = 0.5 * (lag - is_young / rate + (1000.0 - lag) * is_young) / 1000.0;
+        let setting = format!("`keys({keys})`, a lag of {lag} ms");
+        report.one(&format!("stale reads, {setting}"), trials, stale, |it| {
+            simulate(it).stale_reads()
+        });
+
+        // Each write is one message, and each node gossips 29 times before the final reads.
+        let messages = (100.0 + 2.0 * 29.0) / 200.0;
+        report.one(&format!("messages, {setting}"), trials, messages, |it| simulate(it).messages());
+    }
+
+    // Nothing is sent again, so the nodes agree if the message of the last write arrives.
+    report.one("converged, loss 0.3", Trials::new(40, 200), 0.7, |trials| {
+        let lossy = pair.clone().loss(0.3).seed(trials.seed);
+        lossy.survey(|_| Dynamo::new(2, 1, 1).without_repair(), trials.replications).converged()
+    });
+}
+
 #[test]
 #[ignore = "models: simulates billions of customers"]
 fn at_most_a_tenth_of_the_intervals_miss_without_a_doubt() {
     let mut report = Report::default();
-    for family in [queues, processes, heavy_tails, rare_events, requests] {
+    for family in [queues, processes, heavy_tails, rare_events, requests, stores] {
         family(&mut report);
     }
     assert!(report.worst <= 10.0, "{} % miss:\n{}", report.worst, report.table);

@@ -235,7 +235,10 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
     let cases: Vec<Case> = vec![
         (Box::new(|| drop(Discovery::new(0, 1.0))), "instances must be at least 1, but it is 0"),
         (Box::new(|| drop(Discovery::new(1, f64::NAN))), "life of an instance must be a positive"),
-        (Box::new(|| drop(Discovery::new(1, 1.0).ttl(0.0))), "the time to live must be a positive"),
+        (
+            Box::new(|| drop(Discovery::new(1, 1.0).ttl(-1.0))),
+            "time to live must be a number of at least 0",
+        ),
         (
             Box::new(|| drop(Discovery::new(1, 1.0).orderly(1.5, 0.0))),
             "between 0 and 1, but it is 1.5",

@@ -26,7 +26,7 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         ),
         (
             Box::new(|| _ = CircuitBreakerConfig::consecutive(2).open_for(-1.0)),
-            "the time must be a positive",
+            "the time must be a number of at least 0",
         ),
         (Box::new(|| _ = CircuitBreakerConfig::consecutive(2).run_length(1.5)), "between 0 and 1"),
         (

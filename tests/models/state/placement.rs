@@ -367,8 +367,8 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         (Box::new(|| _ = Placement::ring(3, 0)), "each node needs at least 1 virtual node"),
         (Box::new(|| _ = Placement::bounded(3, 0, 0.1)), "Placement::bounded: each node needs"),
         (
-            Box::new(|| _ = Placement::bounded(3, 1, 0.0)),
-            "the slack must be a positive number, but it is 0",
+            Box::new(|| _ = Placement::bounded(3, 1, -1.0)),
+            "the slack must be a number of at least 0, but it is -1",
         ),
         (Box::new(|| _ = Placement::maglev(3, 65_536)), "must be a prime"),
         (Box::new(|| _ = Placement::maglev(10, 7)), "one for each of the 10 nodes, but it has 7"),

@@ -273,7 +273,7 @@ fn what_makes_no_sense_is_told() {
         case(|| _ = marzullo(&[(0.0, -1.0)], 0), "source 0 is (0, -1)"),
         case(|| _ = TimeSources::servers(4).falsetickers(2, 1.0), "fewer than half of the 4"),
         case(|| _ = CommitWait::nodes(1), "from 2 to 1000 nodes"),
-        case(|| _ = CommitWait::nodes(2).uncertainty(0.0), "the uncertainty must be a positive"),
+        case(|| _ = CommitWait::nodes(2).uncertainty(-1.0), "must be a number of at least 0"),
         case(|| _ = CommitWait::nodes(2).saw_tooth(7.0, 1.0, 30.0), "but it grows from 7 to 1"),
         case(|| _ = CommitWait::nodes(2).transactions(1), "at least 2 transactions"),
         case(

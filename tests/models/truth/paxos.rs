@@ -441,7 +441,7 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
     let cases: Vec<Case> = vec![
         (Box::new(|| drop(Paxos::new(0).quorums(0, 2))), "the sizes are 0 and 2"),
         (Box::new(|| drop(Paxos::new(0).patience(0.0))), "patience must be a positive"),
-        (Box::new(|| drop(Paxos::new(0).back_off(f64::NAN))), "longest wait must be a positive"),
+        (Box::new(|| drop(Paxos::new(0).back_off(f64::NAN))), "longest wait must be a number"),
         (Box::new(|| drop(MultiPaxos::new(0).quorums(1, 0))), "the sizes are 1 and 0"),
         (Box::new(|| drop(MultiPaxos::new(0).timing(1.0, -1.0))), "election timeout must be"),
         (Box::new(|| drop(duels(&Scenario::nodes(3), Paxos::new, 1))), "at least 2 replications"),

@@ -358,7 +358,7 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         (Box::new(move || drop(Fanout::new(unit(), 0))), "at least 1 leaf"),
         (
             Box::new(move || drop(Fanout::new(unit(), 1).hedge_after(-1.0))),
-            "the delay must be a positive",
+            "the delay must be a number of at least 0",
         ),
         (Box::new(|| _ = amdahl(1.5, 2.0)), "between 0 and 1, but it is 1.5"),
         (Box::new(|| _ = Scalability::fit(&[(1.0, 1.0); 3])), "at least 4 measurements"),

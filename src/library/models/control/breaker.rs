@@ -10,7 +10,7 @@ mod survey;
 
 use super::run_length::run_length;
 pub use circuit::{CircuitBreaker, CircuitState};
-use pillars_core::checks::{at_least, below_one, positive, probability};
+use pillars_core::checks::{at_least, below_one, not_negative, positive, probability};
 use pillars_core::number::short;
 use std::fmt;
 use std::sync::Arc;
@@ -136,10 +136,10 @@ impl CircuitBreakerConfig {
     /// is 30.
     ///
     /// # Panics
-    /// If `seconds` is not a positive number.
+    /// If `seconds` is negative or not finite.
     #[track_caller]
     pub fn open_for(self, seconds: f64) -> Self {
-        Self { open: positive("CircuitBreakerConfig::open_for", "time", seconds), ..self }
+        Self { open: not_negative("CircuitBreakerConfig::open_for", "time", seconds), ..self }
     }
 
     /// Sets how many probes must succeed, one after the other, before the circuit closes. The

@@ -1,6 +1,6 @@
 //! Backoff: when rejected customers retry.
 
-use crate::checks::positive;
+use crate::checks::not_negative;
 use crate::sim::Rng;
 
 /// A backoff policy: how long to wait before each retry, and how many retries to make (Brooker, AWS
@@ -49,13 +49,13 @@ pub enum Jitter {
 
 impl Backoff {
     /// The same wait before each retry, in units of time, and up to `tries` retries. There is no
-    /// jitter.
+    /// jitter. With a wait of 0, a client retries at once.
     ///
     /// # Panics
-    /// If `wait` is not a positive number.
+    /// If `wait` is negative or not finite.
     #[track_caller]
     pub fn constant(wait: f64, tries: u32) -> Self {
-        let base = positive("Backoff::constant", "wait", wait);
+        let base = not_negative("Backoff::constant", "wait", wait);
         Self { base, growth: 1.0, cap: f64::INFINITY, tries, jitter: Jitter::None }
     }
 
@@ -63,10 +63,10 @@ impl Backoff {
     /// jitter and up to `tries` retries.
     ///
     /// # Panics
-    /// If it is not 0 < `base` <= `cap`.
+    /// If it is not 0 <= `base` <= `cap`.
     #[track_caller]
     pub fn exponential(base: f64, cap: f64, tries: u32) -> Self {
-        let base = positive("Backoff::exponential", "base", base);
+        let base = not_negative("Backoff::exponential", "base", base);
         assert!(
             cap >= base,
             "Backoff::exponential: the cap must be at least the base, but it is {cap} and the base \
@@ -86,6 +86,12 @@ impl Backoff {
         Self { tries: u32::MAX, ..self }
     }
 
+    /// The number of retries that can follow each other without any wait.
+    #[doc(hidden)]
+    pub fn instant_retries(&self) -> u32 {
+        if self.base == 0.0 { self.tries } else { 0 }
+    }
+
     /// The wait before the next retry, in units of time, or `None` to give up. `retries` is the
     /// number of retries so far, and `before` the previous wait, which only decorrelated jitter
     /// uses.
@@ -93,7 +99,9 @@ impl Backoff {
         if retries >= self.tries {
             return None;
         }
-        let wait = (self.base * self.growth.powf(f64::from(retries))).min(self.cap);
+        // The growth overflows after many retries, and 0 times infinity is not a number.
+        let growth = self.growth.powf(f64::from(retries));
+        let wait = if self.base == 0.0 { 0.0 } else { (self.base * growth).min(self.cap) };
         Some(match self.jitter {
             Jitter::None => wait,
             Jitter::Equal => wait * (0.5 + 0.5 * stream.uniform()),

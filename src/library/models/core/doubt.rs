@@ -33,6 +33,8 @@ pub enum Cause {
     UnusedSetting,
     /// Some runs end well and others badly, so that their mean describes none.
     RunsDisagree,
+    /// The nodes were still changing when the final reads began.
+    StillChanging,
 }
 
 impl Cause {
@@ -49,6 +51,7 @@ impl Cause {
         Self::Imprecise,
         Self::UnusedSetting,
         Self::RunsDisagree,
+        Self::StillChanging,
     ];
 }
 

@@ -1,6 +1,6 @@
 //! The latency of a message.
 
-use crate::checks::{fraction, positive};
+use crate::checks::{fraction, not_negative, positive};
 use crate::roots::Bracket;
 use crate::sim::{Distribution, Exponential, Rng};
 
@@ -17,7 +17,7 @@ impl Latency {
     /// to 1.
     ///
     /// # Panics
-    /// If there is no distribution, or if a weight is not a positive number.
+    /// If there is no distribution, if a weight is negative, or if all weights are 0.
     #[track_caller]
     pub fn mixture(parts: &[(f64, Distribution)]) -> Self {
         assert!(
@@ -26,10 +26,14 @@ impl Latency {
              &[(0.9, Distribution::exponential(1.0)), (0.1, Distribution::exponential(10.0))]"
         );
         for (weight, _) in parts {
-            positive("Latency::mixture", "weight of each distribution", *weight);
+            not_negative("Latency::mixture", "weight of each distribution", *weight);
         }
         let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
-        let parts = parts.iter().map(|(weight, law)| (weight / total, law.clone()));
+        positive("Latency::mixture", "sum of the weights", total);
+        let parts = parts
+            .iter()
+            .filter(|(weight, _)| *weight > 0.0)
+            .map(|(weight, law)| (weight / total, law.clone()));
         Self { parts: parts.collect() }
     }
 
@@ -132,9 +136,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(
-        expected = "Latency::mixture: the weight of each distribution must be a positive"
-    )]
+    #[should_panic(expected = "Latency::mixture: the sum of the weights must be a positive")]
     fn a_weight_of_nothing() {
         Latency::mixture(&[(0.0, Distribution::exponential(1.0))]);
     }

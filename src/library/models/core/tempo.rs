@@ -8,7 +8,7 @@ use std::ops::Range;
 pub struct Tempo(Vec<(f64, f64)>);
 
 impl Tempo {
-    /// Sets a positive factor, from this time to the next change.
+    /// Sets a factor from this time to the next change. A factor of 0 stops the clock.
     pub fn set(&mut self, from: f64, factor: f64) {
         self.0.insert(self.changes_until(from), (from, factor));
     }
@@ -20,6 +20,11 @@ impl Tempo {
         unusual.map(|((from, factor), to)| (*from..to, format!("load × {factor}")))
     }
 
+    /// Whether the clock ever runs at another speed than the usual one, without stopping.
+    pub fn changes_speed(&self) -> bool {
+        self.0.iter().any(|(_, factor)| *factor != 0.0 && *factor != 1.0)
+    }
+
     pub fn last_change(&self) -> Option<f64> {
         self.0.last().map(|(from, _)| *from)
     }
@@ -28,17 +33,18 @@ impl Tempo {
         self.0[..self.changes_until(time)].last().map_or(1.0, |(_, factor)| *factor)
     }
 
-    /// The true time that passes from `now` until the clock has advanced by `gap`.
+    /// The true time that passes from `now` until the clock has advanced by `gap`. It is infinite if the clock
+    /// stops for good before that.
     pub fn delay(&self, now: f64, mut gap: f64) -> f64 {
         let (mut time, mut factor) = (now, self.at(now));
         for &(change, next) in &self.0[self.changes_until(now)..] {
-            if gap <= (change - time) * factor {
+            if factor > 0.0 && gap <= (change - time) * factor {
                 break;
             }
             gap -= (change - time) * factor;
             (time, factor) = (change, next);
         }
-        time - now + gap / factor
+        if factor > 0.0 { time - now + gap / factor } else { f64::INFINITY }
     }
 
     fn changes_until(&self, time: f64) -> usize {

@@ -9,7 +9,7 @@ use super::queue::Queue;
 use super::run::{BATCH, Order, Outcome, Run, Visit};
 use super::tally::Tally;
 use super::theory::TheoryError;
-use pillars_core::checks::positive;
+use pillars_core::checks::{not_negative, positive};
 use pillars_core::columns::Columns;
 use pillars_core::recording::{Change, Job, Witness};
 use pillars_core::sim::clocks::Clocks;
@@ -154,13 +154,14 @@ impl Balancer {
 
     /// Makes the policy use outdated information: it learns the numbers of customers and the
     /// remaining work only once per `every` units of time (Mitzenmacher, 2000), and does not count
-    /// the customers sent since.
+    /// the customers sent since. With 0, its information is always fresh.
     ///
     /// # Panics
-    /// If `every` is not a positive number.
+    /// If `every` is negative or not finite.
     #[track_caller]
     pub fn stale(mut self, every: f64) -> Self {
-        self.stale = Some(positive("Balancer::stale", "time between updates", every));
+        let every = not_negative("Balancer::stale", "time between updates", every);
+        self.stale = (every > 0.0).then_some(every);
         self
     }
 

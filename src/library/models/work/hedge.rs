@@ -5,7 +5,7 @@ use super::balance::Balancer;
 use super::policy::{Chooser, LoadBalancingPolicy, Servers};
 use super::run::{BATCH, Order, Outcome, Run, Visit};
 use super::tally::Tally;
-use pillars_core::checks::positive;
+use pillars_core::checks::not_negative;
 use pillars_core::sim::clocks::Clocks;
 use pillars_core::sim::drawn::Drawn;
 use std::collections::VecDeque;
@@ -63,11 +63,11 @@ impl Balancer {
     /// ```
     ///
     /// # Panics
-    /// If `delay` is not a positive number, or there is only one server.
+    /// If `delay` is negative or not finite, or there is only one server.
     #[track_caller]
     pub fn hedge_after(mut self, delay: f64) -> Self {
         const PLACE: &str = "Balancer::hedge_after";
-        let delay = positive(PLACE, "delay", delay);
+        let delay = not_negative(PLACE, "delay", delay);
         assert!(
             self.speeds.len() > 1,
             "{PLACE}: a copy goes to another server, but there is only one; give at least 2"

@@ -186,7 +186,17 @@ impl Queue {
 
     /// Makes customers retry after they were rejected or lost patience. Their waiting time and time
     /// in the system cover only the attempt that is served, without the backoff.
+    ///
+    /// # Panics
+    /// If the backoff has no wait and allows more than 1,000 retries.
+    #[track_caller]
     pub fn retries(mut self, backoff: Backoff) -> Self {
+        assert!(
+            backoff.instant_retries() <= 1_000,
+            "Queue::retries: a customer who retries at once finds the queue as full as before, and would \
+             do so {} times; allow at most 1,000 retries, or give the backoff a wait",
+            backoff.instant_retries()
+        );
         self.retries = Some(backoff);
         self
     }

@@ -10,7 +10,7 @@ use crate::intelligence::Playback;
 use crate::request::PathSurvey;
 use crate::table::Table;
 use crate::tools::cluster::{Measured, ScenarioResults, Workload};
-use crate::tools::doubt::{Doubt, with_doubts};
+use crate::tools::doubt::{Cause, Doubt, with_doubts};
 use crate::tools::process::Statistics;
 use crate::tools::sim::Estimate;
 use crate::work::{Balancer, Estimates, Flow, Queue, RetryStorm, Theory, TheoryError};
@@ -184,13 +184,16 @@ impl<O: Workload> Rich for ScenarioResults<O> {
 fn summary(runs: &Measured) -> Table {
     let wrong = runs.verdicts().iter().filter(|it| it.is_violation()).count();
     let broken = runs.count() - runs.safe_runs();
+    // No column depends on whether the nodes had settled.
+    let mut doubts = runs.doubts().to_vec();
+    doubts.retain(|it| it.cause != Cause::StillChanging);
     Table::new("Simulated runs; availability and latency are methods of this value")
         .counts("runs", &[runs.count()])
         .counts("not linearizable", &[wrong])
         .counts("undecided", &[runs.undecided()])
         .counts("with a broken invariant", &[broken])
         .numbers("messages per request", &[runs.messages().mean])
-        .noted(runs.doubts())
+        .noted(&doubts)
 }
 
 /// A cell that ends in `theory()` needs no `unwrap`.

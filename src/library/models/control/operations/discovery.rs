@@ -135,10 +135,10 @@ impl Discovery {
     /// that time fetches a new list.
     ///
     /// # Panics
-    /// If `ttl` is not a positive number.
+    /// If `ttl` is negative or not finite.
     #[track_caller]
     pub fn ttl(self, ttl: f64) -> Self {
-        Self { source: Source::Cached(positive("Discovery::ttl", "time to live", ttl)), ..self }
+        Self { source: Source::Cached(not_negative("Discovery::ttl", "time to live", ttl)), ..self }
     }
 
     /// Makes the registry notify the client of each change after this delay (push), in units of

@@ -1,6 +1,6 @@
 //! Load shedding policies: which requests to drop, on arrival or when their turn comes.
 
-use pillars_core::checks::{at_least, positive};
+use pillars_core::checks::{at_least, not_negative, positive};
 use pillars_core::sim::Rng;
 use std::sync::Arc;
 
@@ -73,10 +73,10 @@ impl SheddingPolicy {
     /// Drops a request that has waited longer than `wait` when its turn comes.
     ///
     /// # Panics
-    /// If `wait` is not a positive number.
+    /// If `wait` is negative or not finite.
     #[track_caller]
     pub fn deadline(wait: f64) -> Self {
-        Kind::Deadline(positive("SheddingPolicy::deadline", "longest wait", wait)).into()
+        Kind::Deadline(not_negative("SheddingPolicy::deadline", "longest wait", wait)).into()
     }
 
     /// Drops nothing, but serves the newest request first.

@@ -118,6 +118,12 @@ impl<E> Calendar<E> {
         self.heap.peek().map(Entry::time)
     }
 
+    /// The events that have yet to happen, in no order. Each has the value that `scheduled` had just after it was added.
+    #[doc(hidden)]
+    pub fn pending(&self) -> impl Iterator<Item = (u64, &E)> {
+        self.heap.iter().map(|entry| (entry.key as u64, &entry.event))
+    }
+
     /// Returns the number of events that are still to happen.
     pub fn len(&self) -> usize {
         self.heap.len()

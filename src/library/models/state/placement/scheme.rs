@@ -3,7 +3,7 @@
 use super::hash::{Key, both, scramble};
 use super::ring::Ring;
 use super::table::{is_prime, maglev, order};
-use pillars_core::checks::positive;
+use pillars_core::checks::{not_negative, positive};
 use pillars_core::number::short;
 use std::fmt;
 use std::sync::Arc;
@@ -73,11 +73,11 @@ impl Placement {
     /// are placed in their order.
     ///
     /// # Panics
-    /// If there are no nodes or no virtual nodes, or if the slack is not a positive number.
+    /// If there are no nodes or no virtual nodes, or if the slack is negative or not finite.
     #[track_caller]
     pub fn bounded(nodes: usize, virtual_nodes: usize, slack: f64) -> Self {
         some_points("Placement::bounded", virtual_nodes);
-        let slack = positive("Placement::bounded", "slack", slack);
+        let slack = not_negative("Placement::bounded", "slack", slack);
         Self::of("Placement::bounded", Scheme::Bounded { virtual_nodes, slack }, nodes)
     }
 

@@ -2,7 +2,7 @@
 //! systems.
 
 use super::latency::Latency;
-use pillars_core::checks::positive;
+use pillars_core::checks::not_negative;
 use pillars_core::sim::Distribution;
 
 /// The latencies of the four messages between a coordinator and a replica: the write (W), its
@@ -50,10 +50,10 @@ impl Wars {
     /// `each_way` longer. A write and a read each start in a random data centre.
     ///
     /// # Panics
-    /// If `each_way` is not a positive number.
+    /// If `each_way` is negative or not finite.
     #[track_caller]
     pub fn distance(self, each_way: f64) -> Self {
-        Self { distance: positive("Wars::distance", "time each way", each_way), ..self }
+        Self { distance: not_negative("Wars::distance", "time each way", each_way), ..self }
     }
 
     /// LNKD-SSD: Voldemort on solid-state disks at LinkedIn, in milliseconds.
@@ -125,8 +125,8 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "Wars::distance: the time each way must be a positive number")]
-    fn no_distance() {
-        let _ = Wars::lnkd_ssd().distance(0.0);
+    #[should_panic(expected = "Wars::distance: the time each way must be a number of at least 0")]
+    fn a_negative_distance() {
+        let _ = Wars::lnkd_ssd().distance(-1.0);
     }
 }

@@ -269,6 +269,16 @@ impl Nodes for Simulated<'_> {
         Some(self.nodes[node].timer_text(&timer.value))
     }
 
+    fn awaits_timer(&self, node: usize, name: u64) -> bool {
+        name == SYNC || self.nodes[node].timer(name).is_some()
+    }
+
+    fn memories(&self) -> Option<Vec<u8>> {
+        let mut bytes = vec![];
+        self.nodes.iter().for_each(|node| node.memory(&mut bytes));
+        Some(bytes)
+    }
+
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)> {
         let own = self.monitor.as_mut().and_then(|monitor| monitor(node, &self.nodes));
         let own = own.or(self.broken_step.take());

@@ -123,16 +123,29 @@ impl Workload for TransactionSpec {
         vec![Transaction { reads: (0..keys.max(2)).collect(), writes: BTreeMap::new() }]
     }
 
+    fn read_written(history: &History<Transaction, Committed>, _: u64) -> Vec<Transaction> {
+        let written = history.operations().iter().flat_map(|it| it.call.writes.keys().copied());
+        vec![Transaction { reads: written.chain([0, 1]).collect(), writes: BTreeMap::new() }]
+    }
+
     /// A write is lost if a final read returns no value, or that of a transaction which had ended
     /// before the write began.
     fn lost(history: &History<Transaction, Committed>, settled: f64) -> (usize, usize) {
         let answered = || history.operations().iter().filter(|it| it.reply().is_some());
+        let mut ends_of_writes: BTreeMap<(u64, i64), f64> = BTreeMap::new();
+        for operation in answered() {
+            for (key, value) in &operation.call.writes {
+                ends_of_writes.entry((*key, *value)).or_insert(operation.ended);
+            }
+        }
+
         let mut ended: BTreeMap<u64, f64> = BTreeMap::new();
         let finals = answered().filter(|it| it.invoked >= settled).filter_map(|it| it.reply());
         for (key, value) in finals.flat_map(|reply| &reply.0) {
-            let writer = answered().find(|it| it.call.writes.get(key) == value.as_ref());
-            let unknown = if value.is_some() { f64::INFINITY } else { f64::NEG_INFINITY };
-            let end = writer.filter(|_| value.is_some()).map_or(unknown, |it| it.ended);
+            let end = match value {
+                Some(value) => ends_of_writes.get(&(*key, *value)).map_or(f64::INFINITY, |it| *it),
+                None => f64::NEG_INFINITY,
+            };
             ended.entry(*key).and_modify(|latest| *latest = latest.max(end)).or_insert(end);
         }
         let writes =

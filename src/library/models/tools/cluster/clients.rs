@@ -48,6 +48,9 @@ pub(crate) trait Clients {
     /// Prepares the requests that read the whole object, and returns their number.
     fn final_reads(&mut self, keys: u64) -> usize;
 
+    /// Prepares the requests that read only what clients have written, and returns their number.
+    fn reads_of_written(&mut self, keys: u64) -> usize;
+
     /// Adds a change of each kind to the final requests, and returns their number. Clients have made `made` requests.
     fn final_changes(&mut self, made: usize, keys: u64, has_conditional: bool) -> usize;
 
@@ -151,6 +154,14 @@ impl<O: Workload> Clients for Calls<O> {
                 }
             }
         }
+        self.finals.len()
+    }
+
+    fn reads_of_written(&mut self, keys: u64) -> usize {
+        if self.load.is_some() || self.menu.is_some() {
+            return self.final_reads(keys);
+        }
+        self.finals = O::read_written(&self.history, keys);
         self.finals.len()
     }
 

@@ -12,12 +12,14 @@ pub(super) struct Demand {
     pub tempo: Tempo,
     pub retries: Option<Backoff>,
     pub fails_over: bool,
+    /// Whether the think time is 0.
+    pub has_no_think: bool,
 }
 
 impl Demand {
-    /// Whether the attempts can outrun the answers.
+    /// Whether nothing but the limits of a run bounds the number of its attempts.
     pub fn can_flood(&self) -> bool {
-        self.arrivals.is_some() || self.retries.is_some()
+        self.arrivals.is_some() || self.retries.is_some() || self.has_no_think
     }
 }
 

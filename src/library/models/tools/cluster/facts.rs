@@ -4,19 +4,22 @@
 use super::outcome::{Asked, Outcome};
 use super::property::Broken;
 use crate::consistency::{ConsistencyChecker, End, Operation, Specification, Verdict};
+use std::collections::BTreeMap;
 
 /// The measures of one run that do not depend on the type of its object.
 #[derive(Clone, Debug)]
 pub struct Facts {
     pub(super) requests: Vec<Timed>,
-    /// The number of stale reads and of all reads. Likewise, `lost` counts lost changes and all acknowledged changes.
+    /// The number of the clients' stale reads and of all their reads. Likewise, `lost` counts lost changes and all acknowledged changes.
     pub(super) stale: (usize, usize),
     pub(super) lost: (usize, usize),
     /// Whether at least one final read was answered, and all answered final reads agree.
     pub(super) converged: bool,
+    /// Whether the final reads disagree or are unanswered, but the nodes were still changing when they began.
+    pub(super) is_read_early: bool,
     /// The number of the run and the safety property that it violated, if any.
     pub(super) broken: Option<(u64, Broken)>,
-    /// The number of messages sent, and the number of requests.
+    /// The number of messages sent before the final reads, and the number of the clients' requests.
     pub(super) messages: (u64, usize),
 }
 
@@ -48,19 +51,21 @@ impl Facts {
             has_timed_out: matches!(it.end, Some(End::TimedOut)),
         };
         let operations = run.history.operations().iter().zip(&run.asked);
-        let checker = if run.course.0.demand.can_flood() {
+        let (course, converged) = (&run.course.0, converged(run));
+        let checker = if course.demand.can_flood() {
             run.hurried_checker()
         } else {
             ConsistencyChecker::new()
         };
         let verdict = checker.check(&O::default(), &run.history);
         let facts = Self {
-            requests: merged(operations.map(timed).collect(), &run.course.0.repeats),
+            requests: merged(operations.map(timed).collect(), &course.repeats),
             stale,
             lost,
-            converged: converged(run),
+            converged,
+            is_read_early: course.is_unsettled && !converged && run.broken.is_none(),
             broken: run.broken.clone().map(|broken| (run.run, broken)),
-            messages: (run.messages.0, run.history.len() - run.course.0.repeats.len()),
+            messages: (course.client_messages, course.client_attempts - course.repeats.len()),
         };
         (verdict, facts)
     }
@@ -81,15 +86,17 @@ fn merged(mut attempts: Vec<Timed>, repeats: &[(usize, usize)]) -> Vec<Timed> {
 }
 
 fn converged<O: Specification>(run: &Outcome<O>) -> bool {
-    let finals = run.history.operations().iter().zip(&run.asked);
-    let mut seen: Vec<(&O::Call, &O::Reply)> = vec![];
-    for (operation, asked) in finals {
-        let Some(reply) = operation.reply().filter(|_| asked.is_final) else { continue };
-        match seen.iter().find(|(call, _)| **call == operation.call) {
-            Some((_, other)) if *other != reply => return false,
-            Some(_) => {}
-            None => seen.push((&operation.call, reply)),
+    // All clients make the same final reads in the same order, so a read is known by its position in that order.
+    let mut reads_made = BTreeMap::new();
+    let mut first_replies = BTreeMap::new();
+    for operation in &run.history.operations()[run.course.0.client_attempts..] {
+        let position: &mut usize = reads_made.entry(operation.process).or_default();
+        *position += 1;
+        if let Some(reply) = operation.reply()
+            && *first_replies.entry(*position).or_insert(reply) != reply
+        {
+            return false;
         }
     }
-    !seen.is_empty()
+    !first_replies.is_empty()
 }

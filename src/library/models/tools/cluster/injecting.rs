@@ -182,7 +182,7 @@ impl Scenario {
     ) -> Self {
         assert!(
             0.0 <= during.start && during.start < during.end && during.end.is_finite(),
-            "{place}: the while must begin at 0 or later and end after that, in milliseconds, but \
+            "{place}: the period must begin at 0 or later and end after that, in milliseconds, but \
              it is {during:?}"
         );
         self.faults.push(fault(during));

@@ -3,7 +3,7 @@
 use super::scenario::Scenario;
 use pillars_core::arrivals::Arrivals;
 use pillars_core::backoff::Backoff;
-use pillars_core::checks::{at_least, not_negative, positive};
+use pillars_core::checks::{at_least, not_negative};
 use pillars_core::sim::Distribution;
 
 impl Scenario {
@@ -26,14 +26,15 @@ impl Scenario {
     }
 
     /// Makes the load `factor` times the usual one, from a time in milliseconds to the next such change.
-    /// Clients without [`Scenario::arrivals`] think so many times as fast.
+    /// Clients without [`Scenario::arrivals`] think so many times as fast. A factor of 0 stops the requests.
     ///
     /// # Panics
-    /// If the time is negative, or the factor is not positive.
+    /// If the time or the factor is negative.
     #[track_caller]
     pub fn load_from(mut self, time: f64, factor: f64) -> Self {
         const PLACE: &str = "Scenario::load_from";
-        self.demand.tempo.set(not_negative(PLACE, "time", time), positive(PLACE, "factor", factor));
+        let factor = not_negative(PLACE, "factor", factor);
+        self.demand.tempo.set(not_negative(PLACE, "time", time), factor);
         self
     }
 

@@ -25,8 +25,8 @@ pub(super) enum Event {
         life: u32,
         name: u64,
     },
-    Begins(u16),
-    Ends(u16),
+    Begins(usize),
+    Ends(usize),
     Client(u32, Option<bool>),
     Deadline(u32),
     Call {
@@ -101,8 +101,8 @@ impl<'a> Machine<'a> {
     pub fn new(scenario: &'a Scenario, seed: u64, run: u64) -> Self {
         let mut calendar = Calendar::new();
         for (number, fault) in scenario.faults.iter().enumerate() {
-            calendar.schedule(fault.during().start, Event::Begins(number as u16));
-            calendar.schedule(fault.during().end, Event::Ends(number as u16));
+            calendar.schedule(fault.during().start, Event::Begins(number));
+            calendar.schedule(fault.during().end, Event::Ends(number));
         }
         let random = || Rng::new(seed, run, "adversary");
         let attack = scenario.attack;
@@ -387,14 +387,14 @@ impl<'a> Machine<'a> {
                     return Some(Happens::Rings { node: node as usize, name });
                 }
                 Event::Begins(number) => {
-                    self.begins(number as usize);
-                    if let Fault::Crash { node, .. } = *self.fault(number as usize) {
+                    self.begins(number);
+                    if let Fault::Crash { node, .. } = *self.fault(number) {
                         self.empties(node);
                         return Some(Happens::Crashes { node });
                     }
                 }
                 Event::Ends(number) => {
-                    if let Some(happens) = self.ends(number as usize) {
+                    if let Some(happens) = self.ends(number) {
                         return Some(happens);
                     }
                 }

@@ -128,6 +128,16 @@ pub(crate) trait Nodes: Logs {
         Some(String::new())
     }
 
+    /// Whether a node would still handle this timer, which it has set earlier.
+    fn awaits_timer(&self, _node: usize, _name: u64) -> bool {
+        true
+    }
+
+    /// The encoded memories of all nodes, if they can be seen.
+    fn memories(&self) -> Option<Vec<u8>> {
+        None
+    }
+
     /// The name of a safety property that is violated after a step of this node, and the contradiction.
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)>;
 

@@ -30,7 +30,8 @@ pub struct Outcome<O: Specification> {
     /// The time at which the final reads began, in milliseconds. It is infinite if the run ended
     /// earlier.
     pub settled: f64,
-    /// The number of messages that were sent, and of those that arrived.
+    /// The number of messages that were sent, and of those that arrived, in the whole run with its
+    /// final reads.
     pub messages: (u64, u64),
     /// The number of steps that all replicas took: their starts and restarts, and the messages,
     /// timers and requests that they handled.
@@ -46,7 +47,7 @@ pub struct Outcome<O: Specification> {
     pub(super) course: Unprinted<Course>,
 }
 
-/// What the results over time need besides the history.
+/// What the measures need besides the history.
 pub(super) struct Course {
     pub nodes: usize,
     pub until: f64,
@@ -54,6 +55,11 @@ pub(super) struct Course {
     pub demand: Demand,
     /// The index of each operation that is a retry, in order, with that of the attempt before it.
     pub repeats: Vec<(usize, usize)>,
+    /// The number of operations before the final reads, and of the messages that were sent before them.
+    pub client_attempts: usize,
+    pub client_messages: u64,
+    /// Whether the nodes were still changing when the final reads began.
+    pub is_unsettled: bool,
     pub occupancy: Vec<Occupancy>,
     pub supply: Supply,
     pub frames: Vec<Frame>,

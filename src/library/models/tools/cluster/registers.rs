@@ -1,8 +1,10 @@
 //! The calls on registers that a workload makes, and the stale reads and lost writes in their history.
 
-use crate::consistency::{History, MultiValueReply, RegisterAccess, RegisterCall, RegisterReply};
+use crate::consistency::{
+    History, KeyValueCall, MultiValueReply, RegisterAccess, RegisterCall, RegisterReply,
+};
 use pillars_core::sim::Rng;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A random read or write. Each write has a unique value, so the value of a read identifies its write.
 pub(super) fn register(number: usize, reads: f64, random: &mut Rng) -> RegisterCall {
@@ -49,6 +51,13 @@ pub(super) fn register_replies<C: RegisterAccess>(
         (_, RegisterCall::Write(_)) => vec![RegisterReply::Written],
         (_, RegisterCall::CompareAndSet(..)) => [true, false].map(RegisterReply::Swapped).into(),
     }
+}
+
+/// A read of each key that a client has tried to write. Key 0 is always read, so that the nodes can be compared.
+pub(super) fn reads_of_written<R>(history: &History<KeyValueCall, R>) -> Vec<KeyValueCall> {
+    let writes = history.operations().iter().filter(|it| it.call.call != RegisterCall::Read);
+    let keys: BTreeSet<u64> = writes.map(|it| it.call.key).chain([0]).collect();
+    keys.into_iter().map(KeyValueCall::read).collect()
 }
 
 /// The operations on one key. Each write has its value, its start time, and its end time if it was acknowledged.

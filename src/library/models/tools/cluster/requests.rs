@@ -6,6 +6,7 @@ use pillars_core::doubt::{Cause, Doubt};
 use pillars_core::number::label;
 use pillars_core::sim::steady::drift;
 use pillars_core::sim::{Estimate, pooled};
+use pillars_core::sorting::SharedSort as _;
 use std::ops::Range;
 
 /// For each run, the requests that were sent to some nodes in some periods.
@@ -25,7 +26,7 @@ impl<'a> Requests<'a> {
         let counts = |it: &&Timed| {
             !it.asked.is_final
                 && nodes.contains(&it.asked.node)
-                && during.iter().any(|period| period.contains(&it.sent))
+                && period_at(&during, it.sent).is_some()
         };
         let runs = runs.iter().map(|run| run.requests.iter().filter(counts).collect()).collect();
         Self { scenario, during, runs }
@@ -107,6 +108,27 @@ impl<'a> Requests<'a> {
         counts.map(|(part, all)| part / all)
     }
 
+    /// The time between the requests of a client that is not held up. Without a think time, it is a typical latency.
+    fn usual_interval(&self) -> Option<f64> {
+        if !self.scenario.demand.has_no_think {
+            return Some(self.scenario.think);
+        }
+        let answered = self.runs.iter().flatten().filter(|it| it.is_answered && it.waited > 0.0);
+        let mut latencies: Vec<f64> = answered.map(|it| it.waited).collect();
+        latencies.order_by(f64::total_cmp);
+        latencies.get(latencies.len() / 2).copied()
+    }
+
+    /// How long a request has held up its client. Without a think time, an instant refusal costs a timeout.
+    fn time_taken(&self, request: &Timed) -> f64 {
+        let is_instant_refusal = !request.is_answered && request.waited == 0.0;
+        if is_instant_refusal && self.scenario.demand.has_no_think {
+            self.scenario.timeout
+        } else {
+            request.waited
+        }
+    }
+
     /// What a share would be if clients did not wait for answers, if that is clearly another.
     ///
     /// The requests that a waiting client has not sent are taken to fare as requests do after one with
@@ -115,14 +137,14 @@ impl<'a> Requests<'a> {
         if self.scenario.demand.arrivals.is_some() {
             return None;
         }
-        let after = self.successors(is);
+        let (after, interval) = (self.successors(is), self.usual_interval()?);
         let part = |run: &Vec<&Timed>| {
             let (mut part, mut all) = (0.0, 0.0);
             for request in run {
-                let period = self.during.iter().find(|period| period.contains(&request.sent));
+                let period = period_at(&self.during, request.sent);
                 let left =
                     period.map_or(0.0, |period| period.end.min(self.scenario.until) - request.sent);
-                let unsent = request.waited.min(left) / self.scenario.think;
+                let unsent = self.time_taken(request).min(left) / interval;
                 part += f64::from(is(request)) + unsent * after[usize::from(is(request))];
                 all += 1.0 + unsent;
             }
@@ -135,4 +157,9 @@ impl<'a> Requests<'a> {
             .max(0.02);
         ((fixed.mean - sent.mean).abs() > negligible).then_some(fixed.mean)
     }
+}
+
+/// The period that contains a time. The periods are in order, and do not overlap.
+fn period_at(periods: &[Range<f64>], time: f64) -> Option<&Range<f64>> {
+    periods.get(periods.partition_point(|it| it.end <= time)).filter(|it| it.contains(&time))
 }

@@ -87,6 +87,17 @@ impl Measured {
             doubts.push(Doubt::new(Cause::NothingAnswered, sentence));
         }
 
+        let early = facts.iter().filter(|run| run.is_read_early).count();
+        if early > 0 {
+            let sentence = format!(
+                "In {early} of the {} runs the nodes were still changing or exchanging messages when the final \
+                 reads began, so they may agree later; raise `settling` above {} ms.",
+                facts.len(),
+                scenario.settling
+            );
+            doubts.push(Doubt::new(Cause::StillChanging, sentence));
+        }
+
         Self { scenario: scenario.clone(), facts, verdicts, doubts }
     }
 
@@ -95,9 +106,14 @@ impl Measured {
         &self.doubts
     }
 
+    /// Raises the doubts that concern every measure of consistency. Early final reads concern only two measures.
+    fn raise_shared_doubts(&self) {
+        self.doubts.iter().filter(|it| it.cause != Cause::StillChanging).for_each(Doubt::raise);
+    }
+
     /// The runs, for a measure of consistency, which shares their doubts.
     fn facts(&self) -> &[Facts] {
-        self.doubts.iter().for_each(Doubt::raise);
+        self.raise_shared_doubts();
         &self.facts
     }
 
@@ -113,7 +129,7 @@ impl Measured {
     }
 
     fn first_violation(&self) -> Option<usize> {
-        self.doubts.iter().for_each(Doubt::raise);
+        self.raise_shared_doubts();
         self.verdicts.iter().position(|verdict| matches!(verdict, Verdict::Violation(_)))
     }
 
@@ -133,7 +149,7 @@ impl Measured {
             self.undecided(),
             self.count()
         );
-        self.doubts.iter().for_each(Doubt::raise);
+        self.raise_shared_doubts();
         if self.scenario.can_flood() && self.undecided() > 0 {
             let sentence = format!(
                 "The share leaves out {} runs in which too many operations overlap to be checked; lower the load, \
@@ -200,8 +216,8 @@ impl Measured {
         latency
     }
 
-    /// The share of answered reads that returned a value which had been overwritten before the read
-    /// began, from 0 to 1, over all runs.
+    /// The share of the clients' answered reads that returned a value which had been overwritten before
+    /// the read began, from 0 to 1, over all runs. The final reads at the end of a run do not count.
     pub fn stale_reads(&self) -> Estimate {
         self.share("read of a register", |run| run.stale)
     }
@@ -221,12 +237,18 @@ impl Measured {
             let sentence = "No final read was answered, so no loss could be seen; raise `settling` or the `timeout`.";
             Doubt::new(Cause::NothingAnswered, sentence).raise();
         }
+        if self.facts.iter().any(|run| run.is_read_early && run.lost.0 > 0) {
+            self.doubts.iter().for_each(Doubt::raise);
+        }
         self.share("change", |run| run.lost)
     }
 
     /// The share of runs at whose end all nodes returned the same values, from 0 to 1. Nodes that
     /// did not answer are ignored. A run without any answer counts as not converged, and so does a
     /// run that ended early at a violated safety property.
+    ///
+    /// Nodes that disagree may only need more time. If they were still changing when the final reads
+    /// began, the result has a doubt, which advises a longer [`Scenario::settling`].
     pub fn converged(&self) -> Estimate {
         let agrees = |run: &Facts| run.converged && run.broken.is_none();
         self.doubts.iter().for_each(Doubt::raise);
@@ -249,7 +271,9 @@ impl Measured {
         self.facts.iter().find_map(|run| run.broken.as_ref().map(|(run, broken)| (*run, broken)))
     }
 
-    /// The number of messages per request, over all runs.
+    /// The number of messages per request of the clients, over all runs. Every message that is sent
+    /// before the final reads counts, including heartbeats and gossip while the nodes settle. The
+    /// final reads and their messages do not count.
     pub fn messages(&self) -> Estimate {
         let parts = self.facts.iter().map(|run| (run.messages.0 as f64, run.messages.1 as f64));
         Estimate::of_ratio(&parts.collect::<Vec<_>>())

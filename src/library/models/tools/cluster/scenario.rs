@@ -6,7 +6,7 @@ use super::faults::{Attack, Fault, Jump};
 use super::pace::Pace;
 use super::setting::{Origin, Setting};
 use super::swarm::Swarm;
-use pillars_core::checks::{positive, probability};
+use pillars_core::checks::{not_negative, positive, probability};
 use pillars_core::latency::Latency;
 use pillars_core::sim::Distribution;
 use std::collections::BTreeMap;
@@ -198,15 +198,19 @@ impl Scenario {
     /// Sets the mean time between a client's requests, in milliseconds (default: 20). The time is
     /// exponentially distributed.
     ///
+    /// With 0, a client sends its next request as soon as the last one has ended, as in a benchmark.
+    /// The answers must then take time, for example through [`Scenario::service`]. If a request is
+    /// refused without any delay, its client waits for the length of the timeout before it sends the
+    /// next. Such a run has the limits of one with [`Scenario::arrivals`].
+    ///
     /// # Panics
-    /// If it is not a positive number.
+    /// If it is negative or not finite.
     #[track_caller]
-    pub fn think(self, mean: f64) -> Self {
-        Self {
-            origin: Origin { has_think: true, ..self.origin },
-            think: positive("Scenario::think", "mean time between requests", mean),
-            ..self
-        }
+    pub fn think(mut self, mean: f64) -> Self {
+        self.think = not_negative("Scenario::think", "mean time between requests", mean);
+        self.demand.has_no_think = mean == 0.0;
+        self.origin.has_think = true;
+        self
     }
 
     /// Sets how long a client waits for a reply, in milliseconds (default: 200). After the timeout
@@ -230,6 +234,9 @@ impl Scenario {
 
     /// Sets the number of keys that clients use, for objects with keys (default: 1).
     ///
+    /// At the end of a run, every client reads every key. If that would take more than 10,000 reads,
+    /// only one client at each node reads, and it reads only the keys that were written.
+    ///
     /// # Panics
     /// If there are no keys.
     #[track_caller]
@@ -251,10 +258,10 @@ impl Scenario {
     /// 500). This time begins when clients have stopped and all faults are over.
     ///
     /// # Panics
-    /// If it is not a positive number.
+    /// If it is negative or not finite.
     #[track_caller]
     pub fn settling(self, time: f64) -> Self {
-        Self { settling: positive("Scenario::settling", "time to settle", time), ..self }
+        Self { settling: not_negative("Scenario::settling", "time to settle", time), ..self }
     }
 
     /// Sets the seed of all random numbers (default: 1).
@@ -283,8 +290,9 @@ impl Scenario {
     }
 
     /// Sets the maximum number of steps that all replicas together may take in a run (default:
-    /// 1,000,000, and 40 more for each attempt if there are `arrivals` or `retries`). It stops protocols
-    /// that send messages or set timers without end.
+    /// 1,000,000, and 40 more for each attempt if there are `arrivals` or `retries`, or no think time).
+    /// The limit stops protocols that send messages or set timers without end. By default it also grows
+    /// with the number of final reads.
     ///
     /// # Panics
     /// If the number is 0. A run that needs more steps panics too, and says so.

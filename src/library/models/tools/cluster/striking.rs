@@ -29,14 +29,14 @@ impl Machine<'_> {
                     Some(place) => drop(wanted.swap_remove(place)),
                     None => {
                         *lasts = false;
-                        self.calendar.schedule(0.0, Event::Ends((first + number) as u16));
+                        self.calendar.schedule(0.0, Event::Ends(first + number));
                     }
                 }
             }
             for fault in wanted {
                 let number = first + self.made.len();
                 self.made.push((fault, true));
-                self.calendar.schedule(0.0, Event::Begins(number as u16));
+                self.calendar.schedule(0.0, Event::Begins(number));
             }
         }
         for node in asks.into_iter().filter(|node| *node < self.scenario.clients) {

@@ -64,7 +64,7 @@ impl Scenario {
 
     fn check_load(&self, has_clients: bool) {
         let (demand, supply) = (&self.demand, &self.supply);
-        if demand.can_flood() && !has_clients {
+        if (demand.arrivals.is_some() || demand.retries.is_some()) && !has_clients {
             unused(
                 "`arrivals` and `retries` have no effect, because the object has no clients; leave them out.",
             );
@@ -79,6 +79,12 @@ impl Scenario {
         }
         if demand.tempo.last_change().is_some_and(|time| time >= self.until) {
             unused("The load changes after the clients have stopped; raise `until`.");
+        }
+        if demand.has_no_think && demand.arrivals.is_none() && demand.tempo.changes_speed() {
+            unused(
+                "`load_from` has no effect, because the clients do not think; give them a `think` time, or use \
+                 `arrivals`.",
+            );
         }
         if supply.capacity.is_some() && !supply.takes_time() {
             unused(

@@ -5,8 +5,8 @@ use super::facts::Facts;
 use super::losses::{lost_amount, lost_elements};
 use super::outcome::Outcome;
 use super::registers::{
-    by_key, compare_and_set, lost_writes, newest_value, one_value, register, register_replies,
-    stale_operations, stale_reads, unordered, varied_changes,
+    by_key, compare_and_set, lost_writes, newest_value, one_value, reads_of_written, register,
+    register_replies, stale_operations, stale_reads, unordered, varied_changes,
 };
 use crate::consistency::{
     Causal, CausalModel, CounterCall, CounterReply, CounterSpec, History, KeyValueCall,
@@ -40,6 +40,20 @@ pub trait Workload:
 
     /// The requests that read the whole object at the end of a run.
     fn read_all(keys: u64) -> Vec<Self::Call>;
+
+    /// The requests that replace those of [`Workload::read_all`] if there are too many keys to read them
+    /// all. They must read every key that a call in the history may have changed. By default they
+    /// are the reads whose [partition](Specification::partition) the history has used.
+    fn read_written(history: &History<Self::Call, Self::Reply>, keys: u64) -> Vec<Self::Call> {
+        let object = Self::default();
+        let used: BTreeSet<Option<u64>> =
+            history.operations().iter().map(|it| object.partition(&it.call)).collect();
+        let mut reads = Self::read_all(keys);
+        if !used.is_empty() && !used.contains(&None) {
+            reads.retain(|it| object.partition(it).is_none_or(|key| used.contains(&Some(key))));
+        }
+        reads
+    }
 
     /// The number of acknowledged changes that were lost, and the number of all acknowledged
     /// changes. A change is lost if no final read shows it or a change that replaced it. Final
@@ -112,7 +126,8 @@ pub trait Workload:
 pub fn judge<O: Workload>(runs: &[Outcome<O>]) -> Vec<(Verdict, Facts)> {
     in_parallel(runs.len(), |number| {
         let run = &runs[number];
-        Facts::of(run, O::stale(&run.history), O::lost(&run.history, run.settled))
+        let requests = run.history.first_operations(run.course.0.client_attempts);
+        Facts::of(run, O::stale(&requests), O::lost(&run.history, run.settled))
     })
 }
 
@@ -208,6 +223,10 @@ impl Workload for KeyValueSpec {
         (0..keys).map(KeyValueCall::read).collect()
     }
 
+    fn read_written(history: &History<KeyValueCall, RegisterReply>, _: u64) -> Vec<KeyValueCall> {
+        reads_of_written(history)
+    }
+
     fn conditional(number: usize, keys: u64, random: &mut Rng) -> Option<KeyValueCall> {
         let key = random.below(keys as usize) as u64;
         Some(KeyValueCall { key, call: compare_and_set(number, random) })
@@ -263,6 +282,10 @@ impl Workload for MultiValueSpec {
 
     fn read_all(keys: u64) -> Vec<KeyValueCall> {
         KeyValueSpec::read_all(keys)
+    }
+
+    fn read_written(history: &History<KeyValueCall, MultiValueReply>, _: u64) -> Vec<KeyValueCall> {
+        reads_of_written(history)
     }
 
     fn parse(text: &str) -> Option<KeyValueCall> {

@@ -222,6 +222,21 @@ impl<Call, Reply> History<Call, Reply> {
         prefix
     }
 
+    /// The history of the first `count` operations alone. Unlike a prefix, it keeps their ends, however late they are.
+    pub(crate) fn first_operations(&self, count: usize) -> Self
+    where
+        Call: Clone,
+        Reply: Clone,
+    {
+        Self {
+            operations: self.operations[..count].to_vec(),
+            events: self.events.iter().filter(|it| it.operation < count).copied().collect(),
+            notes: self.notes.clone(),
+            open: self.open.iter().filter(|it| *it.1 < count).map(|(a, b)| (*a, *b)).collect(),
+            latest: self.latest,
+        }
+    }
+
     /// Adds a note about another event at this time.
     pub fn note(&mut self, at: f64, text: &str) -> &mut Self {
         self.notes.push((at, text.to_owned()));

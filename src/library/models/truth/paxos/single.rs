@@ -7,7 +7,7 @@ use super::duels::Sheet;
 use super::flaw::PaxosFlaw;
 use super::learning::Learning;
 use super::validity::Validity;
-use pillars_core::checks::positive;
+use pillars_core::checks::{not_negative, positive};
 use pillars_tools::cluster::{Outbox, Property, Replica, Request, Setting, compiled_here};
 use pillars_tools::encoded;
 use std::fmt;
@@ -167,11 +167,10 @@ impl Paxos {
     /// milliseconds (default: 20). The time is uniformly distributed between 0 and `longest`.
     ///
     /// # Panics
-    /// If the time is not a positive number. To begin the next ballot immediately, use
-    /// [`Paxos::without_back_off`].
+    /// If the time is negative or not finite. A time of 0 is the same as [`Paxos::without_back_off`].
     #[track_caller]
     pub fn back_off(self, longest: f64) -> Self {
-        Self { back_off: positive("Paxos::back_off", "longest wait", longest), ..self }
+        Self { back_off: not_negative("Paxos::back_off", "longest wait", longest), ..self }
     }
 
     /// Lets a proposer that hears of a higher ballot immediately begin an even higher one.

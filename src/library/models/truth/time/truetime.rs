@@ -93,10 +93,10 @@ impl CommitWait {
     /// amount, uniformly distributed between `-eps` and `eps`.
     ///
     /// # Panics
-    /// If the uncertainty is not a positive number.
+    /// If the uncertainty is negative or not finite.
     #[track_caller]
     pub fn uncertainty(self, eps: f64) -> Self {
-        let eps = positive("CommitWait::uncertainty", "uncertainty", eps);
+        let eps = not_negative("CommitWait::uncertainty", "uncertainty", eps);
         Self { uncertainty: Uncertainty::Constant(eps), ..self }
     }
 

@@ -2,7 +2,7 @@
 //! CACM 2013).
 
 use crate::run::BATCH;
-use pillars_core::checks::{fraction, positive};
+use pillars_core::checks::{fraction, not_negative};
 use pillars_core::doubt::Doubt;
 use pillars_core::latency::Latency;
 use pillars_core::roots::Bracket;
@@ -69,13 +69,13 @@ impl Fanout {
     }
 
     /// Hedges the sub-requests: if a leaf has not answered after `delay` units of time, a second replica is asked too,
-    /// and the first answer counts.
+    /// and the first answer counts. With a delay of 0, both replicas are asked at once.
     ///
     /// # Panics
-    /// If `delay` is not a positive number.
+    /// If `delay` is negative or not finite.
     #[track_caller]
     pub fn hedge_after(mut self, delay: f64) -> Self {
-        self.hedge = Some(positive("Fanout::hedge_after", "delay", delay));
+        self.hedge = Some(not_negative("Fanout::hedge_after", "delay", delay));
         self
     }
 

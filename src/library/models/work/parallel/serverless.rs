@@ -1,7 +1,7 @@
 //! Serverless functions: instances that start on demand and are kept for a while.
 
 use crate::run::BATCH;
-use pillars_core::checks::positive;
+use pillars_core::checks::{not_negative, positive};
 use pillars_core::sim::{Distribution, Estimate, Rng, Trials, replicate};
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
@@ -34,11 +34,12 @@ impl Serverless {
     /// time and the start-up time of an instance, and the time for which an idle instance is kept.
     ///
     /// # Panics
-    /// If `rate` or `keep_alive` is not a positive number.
+    /// If `rate` is not a positive number, or `keep_alive` is negative or not finite.
     #[track_caller]
     pub fn new(rate: f64, service: Distribution, start: Distribution, keep_alive: f64) -> Self {
         let rate = positive("Serverless::new", "rate of requests", rate);
-        let keep_alive = positive("Serverless::new", "time to keep an idle instance", keep_alive);
+        let keep_alive =
+            not_negative("Serverless::new", "time to keep an idle instance", keep_alive);
         Self { rate, service, start, keep_alive }
     }
 

@@ -56,12 +56,12 @@ impl Release {
     /// `hold`, and then all of them.
     ///
     /// # Panics
-    /// If `share` is not above 0 and below 1, or `hold` is not a positive number.
+    /// If `share` is not above 0 and below 1, or `hold` is negative or not finite.
     #[track_caller]
     pub fn canary(share: f64, hold: f64) -> Self {
         const PLACE: &str = "Release::canary";
         let share = strict_probability(PLACE, "share of the canary", share);
-        let hold = positive(PLACE, "hold time", hold);
+        let hold = not_negative(PLACE, "hold time", hold);
         let at = move |time: f64| if time < hold { share } else { 1.0 };
         Self::known("canary", at, vec![hold], 1.0 + share)
     }

@@ -11,7 +11,11 @@ pub(super) struct Client {
     pub waits: Option<usize>,
     /// The request that it is repeating, if it is.
     pub retry: Option<Retry>,
-    finals: usize,
+    /// The time at which it made its latest request.
+    began: f64,
+    pub finals: usize,
+    /// The number of its final reads that have failed since the last answer.
+    pub failures: usize,
     pub is_done: bool,
 }
 
@@ -42,6 +46,7 @@ impl Run<'_> {
             self.nodes.clients().returns(client, now);
             if let Some(client) = client {
                 has_answered = true;
+                self.clients[client].failures = 0;
                 self.records_answer(self.turn.replies[at]);
                 self.goes_on(client);
             }
@@ -78,18 +83,34 @@ impl Run<'_> {
             return self.leaves(client);
         }
         let delay = match self.settled {
-            None => self.thinks(),
+            None => return self.ask_after_thinking(client),
             Some(_) if self.changes.is_some() => self.before_change(),
             Some(_) => 0.0,
         };
         self.machine.ask_after(delay, client);
     }
 
-    pub(super) fn thinks(&mut self) -> f64 {
-        self.scenario
-            .demand
-            .tempo
-            .delay(self.machine.now(), self.scenario.think * self.thinking.exponential())
+    /// Ends a request that has failed for good.
+    pub(super) fn abandon_request(&mut self, client: usize) {
+        let (scenario, state) = (self.scenario, &mut self.clients[client]);
+        let is_instant = scenario.demand.has_no_think && state.began == self.machine.now();
+        if self.settled.is_some() {
+            self.count_final_failure(client);
+        } else if is_instant && client < scenario.clients {
+            // If the client sent its next request at once, that would fail too, and time would stand still.
+            (state.waits, state.retry) = (None, None);
+            return self.machine.ask_after(scenario.timeout, client);
+        }
+        self.goes_on(client);
+    }
+
+    pub(super) fn ask_after_thinking(&mut self, client: usize) {
+        let think = self.scenario.think * self.thinking.exponential();
+        let delay = self.scenario.demand.tempo.delay(self.machine.now(), think);
+        // The delay is infinite if the load stays at 0.
+        if delay.is_finite() {
+            self.machine.ask_after(delay, client);
+        }
     }
 
     pub(super) fn asks(&mut self, client: usize, reads: Option<bool>) {
@@ -100,6 +121,7 @@ impl Run<'_> {
             return;
         };
         let is_final = self.settled.is_some();
+        state.began = now;
         if is_final && (state.is_done || state.finals == self.finals + self.changes.unwrap_or(0)) {
             state.is_done = true;
             return self.begins_changes();
@@ -167,23 +189,6 @@ impl Run<'_> {
                 recorder.begins(now, 0, Cause::GivingUp(client));
             }
             self.has_failed(client);
-        }
-    }
-
-    /// Begins the final reads, which each client sends to its own node.
-    pub(super) fn settles(&mut self) {
-        self.settled = Some(self.machine.now());
-        // A replica need not serve several clients at once, so the further clients of swarm testing read nothing.
-        if self.scenario.swarm.is_some() {
-            self.clients
-                .iter_mut()
-                .skip(self.scenario.nodes)
-                .for_each(|it| it.finals = self.finals);
-        }
-        for client in 0..self.clients.len().min(self.scenario.clients) {
-            self.clients[client].retry = None;
-            let delay = self.turn_of(client);
-            self.machine.ask_after(delay, client);
         }
     }
 

@@ -13,18 +13,35 @@ const SAMPLE: u64 = 251;
 
 impl Run<'_> {
     pub(super) fn check_attempts(&self) {
-        assert!(
-            self.requests.len() < MOST_ATTEMPTS || !self.scenario.demand.can_flood(),
-            "Scenario: a run may have {} attempts, and has reached them after {:.0} ms; lower `until`, the retries \
-             or the rate, which is per millisecond (0.5 is 500 a second)",
+        let demand = &self.scenario.demand;
+        if self.requests.len() < MOST_ATTEMPTS || !demand.can_flood() || self.settled.is_some() {
+            return;
+        }
+
+        let advice = if demand.has_no_think && demand.arrivals.is_none() {
+            "clients that do not think send as fast as they are answered, so give the nodes a longer `service` \
+             time, or lower `until`"
+        } else {
+            "lower `until`, the retries or the rate, which is per millisecond (0.5 is 500 a second)"
+        };
+        panic!(
+            "Scenario: a run may have {} attempts, and has reached them after {:.0} ms; {advice}",
             grouped(MOST_ATTEMPTS),
             self.machine.now()
         );
     }
 
     pub(super) fn most_steps(&self) -> u64 {
-        let grows = self.scenario.demand.can_flood() && !self.scenario.origin.has_steps;
-        self.scenario.steps + if grows { STEPS_PER_ATTEMPT * self.requests.len() as u64 } else { 0 }
+        let scenario = self.scenario;
+        if scenario.origin.has_steps || scenario.is_caught && !scenario.can_flood() {
+            return scenario.steps;
+        }
+
+        // The reader has not asked for the final reads, so they must not use up the steps, however large the cluster is.
+        let attempts = self.client_totals().attempts;
+        let final_reads = (self.requests.len() - attempts) * scenario.nodes;
+        let counted = final_reads + if scenario.can_flood() { attempts } else { 0 };
+        scenario.steps + STEPS_PER_ATTEMPT * counted as u64
     }
 
     /// Weighs the messages of a step. A protocol that resends its backlog needs few of them to fill the memory.

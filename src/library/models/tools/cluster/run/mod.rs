@@ -3,12 +3,14 @@
 mod asking;
 mod auditing;
 mod filming;
+mod final_reads;
 mod limits;
+mod settling;
 mod visitors;
 
 use super::auditor::Auditor;
 use super::brief::arrow_label;
-use super::clients::{CHANGES, Calls};
+use super::clients::Calls;
 use super::logs::LogChange;
 use super::machine::Machine;
 use super::nodes::{Input, Nodes, Turn, UNDER_WAY};
@@ -26,9 +28,11 @@ use super::tracer::Tracer;
 use super::watched::Watched;
 use super::workload::Workload;
 use asking::Client;
+use final_reads::ClientTotals;
 use pillars_core::sim::Rng;
 use pillars_core::traffic::Frame;
 use pillars_core::watchdog::{Watch, watched};
+use settling::SettlingSnapshot;
 use visitors::Visitors;
 
 /// Which run to carry out, and what to record of it.
@@ -119,6 +123,12 @@ struct Run<'a> {
     thinking: Rng,
     mix: Rng,
     settled: Option<f64>,
+    /// The time after which nothing more happens.
+    end: f64,
+    /// They are known once the final reads have begun.
+    client_totals: Option<ClientTotals>,
+    snapshot: Option<SettlingSnapshot>,
+    is_unsettled: bool,
     broken: Option<Broken>,
     steps: u64,
     tracer: Option<Tracer>,
@@ -154,7 +164,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         scenario,
         machine: Machine::new(scenario, scenario.seed, number),
         tracer: is_drawn.then(|| Tracer::new(names())),
-        finals: nodes.clients().final_reads(scenario.keys),
+        finals: 0,
         changes: None,
         nodes,
         turn: Turn::new(stream("replicas")),
@@ -164,6 +174,10 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         thinking: stream("thinking"),
         mix: stream("requests"),
         settled: None,
+        end: f64::INFINITY,
+        client_totals: None,
+        snapshot: None,
+        is_unsettled: false,
         broken: None,
         steps: 0,
         auditor: scenario.audit.map(|it| Auditor::new(&scenario.roles, it, allowance)),
@@ -182,7 +196,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
     }
     let _watch = Watch::begin();
     run.whole();
-    let notes = run.ends_audit();
+    let (notes, client_totals) = (run.ends_audit(), run.client_totals());
     let (drawn, logs) = run.tracer.map(|tracer| tracer.ends(run.machine.now())).unwrap_or_default();
     Ended {
         asked: run.requests.into_iter().map(|(_, asked)| asked).collect(),
@@ -199,6 +213,9 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
             faults: scenario.faults.clone(),
             demand: scenario.demand.clone(),
             repeats: run.repeats,
+            client_attempts: client_totals.attempts,
+            client_messages: client_totals.messages,
+            is_unsettled: run.is_unsettled,
             occupancy: run.machine.inboxes.into_iter().map(|it| it.occupancy).collect(),
             supply: scenario.supply.clone(),
             frames: run.frames,
@@ -213,6 +230,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
 impl Run<'_> {
     fn whole(&mut self) {
         let scenario = self.scenario;
+        self.plan_final_reads();
         self.nodes.check(scenario.setting());
         for node in 0..scenario.nodes {
             self.at(node, Input::Start);
@@ -223,21 +241,20 @@ impl Run<'_> {
             self.expects_visitor();
         } else {
             for client in 0..clients {
-                let delay = self.thinks();
-                self.machine.ask_after(delay, client);
+                self.ask_after_thinking(client);
             }
         }
-        let settled = scenario.settled().end;
-        self.machine.settle_at(settled);
-        let changes = scenario.final_changes.map_or(0, |_| CHANGES);
-        let reading = (self.finals + changes + 1) as f64 * self.final_turn()
-            + changes as f64 * self.before_change();
-        let end = settled + scenario.patience.unwrap_or(reading) + self.turn_of(clients);
-        let mut batch = 0;
-        while let Some(happens) = self.next(end) {
+        self.machine.settle_at(scenario.settled().end);
+        self.end = self.latest_end();
+
+        let (mut batch, watched_from) = (0, self.start_of_watch());
+        while let Some(happens) = self.next(self.end) {
             batch += 1;
             if batch % BATCH == 0 {
                 pillars_core::interrupt::tick();
+            }
+            if self.machine.now() >= watched_from && self.snapshot.is_none() {
+                self.take_snapshot();
             }
             self.draws();
             self.handle(happens);

@@ -67,7 +67,7 @@ impl Run<'_> {
                 return self.machine.retry_after(delay, client);
             }
         }
-        self.goes_on(client);
+        self.abandon_request(client);
     }
 
     pub(super) fn retries(&mut self, client: usize) {
