@@ -47,13 +47,25 @@ fn files_in(folder: &Path, ending: &str) -> Vec<PathBuf> {
     files
 }
 
-/// The claims that rested on averaged percentiles or on "± 0": the commit, the notebook, the check, and
-/// its right value.
+/// The claims that rested on averaged percentiles, on "± 0", or on shares that included the final reads:
+/// the commit, the notebook, the check, and its right value.
 const CORRECTED: &[[&str; 4]] = &[
     [FIRST, "11-intelligence", "seasonal.found.low() > 0.99", "seasonal.found.low() > 0.98"],
     [SECOND, "11-intelligence", "seasonal.found.low(), 0.99", "seasonal.found.low(), 0.98"],
     [SECOND, "06-cap", "about(times[3], 18.0, 0.5)", "about(times[3], 20.2, 0.5)"],
     [SECOND, "07c-leaders-in-charge", "slowest[1], 4.0, 0.5)", "slowest[1], 1.3, 0.1)"],
+    [FIRST, "06b-answering-at-once", "stale_reads().mean - 0.09)", "stale_reads().mean - 0.11)"],
+    [FIRST, "06c-what-clients-see", "(stale[1][1] - 28.0)", "(stale[1][1] - 33.0)"],
+    [FIRST, "06c-what-clients-see", "(stale[0][1] - 35.0)", "(stale[0][1] - 41.0)"],
+    [SECOND, "06-cap", "about(stale[0], 8.0, 0.5)", "about(stale[0], 8.8, 0.5)"],
+    [SECOND, "06b-answering-at-once", "stale_reads().mean, 0.09,", "stale_reads().mean, 0.11,"],
+    [SECOND, "06b-answering-at-once", "stale_reads[0], 5.2,", "stale_reads[0], 5.0,"],
+    [SECOND, "06b-answering-at-once", "stale_reads[1], 2.9,", "stale_reads[1], 3.0,"],
+    [SECOND, "06c-what-clients-see", "about(stale[1][1], 28.0,", "about(stale[1][1], 33.0,"],
+    [SECOND, "06c-what-clients-see", "about(stale[0][1], 35.0,", "about(stale[0][1], 41.0,"],
+    [THIRD, "06c-what-clients-see", "stale[1][1], 22.0, 31.0", "stale[1][1], 28.0, 37.0"],
+    [FOURTH, "06c-what-clients-see", "stale[1][1], 22.0, 31.0", "stale[1][1], 28.0, 37.0"],
+    [FIFTH, "06c-what-clients-see", "stale[1][1], 22.0, 31.0", "stale[1][1], 28.0, 37.0"],
 ];
 
 /// A notebook fails if a cell does not compile, or if one of its claims no longer holds.
@@ -154,14 +166,14 @@ fn the_notebooks_of_the_fifth_version_give_their_saved_outputs() {
     passes(pillars().arg("run").args(others));
 }
 
-/// This chapter has no picture of a run, which would be drawn differently.
+/// This chapter has no corrected result, and no picture of a run, which would be drawn differently.
 #[test]
 #[ignore = "releases: needs git's history"]
 fn the_saved_edits_of_the_fifth_version_are_still_right() {
-    let chapter = files_of(FIFTH, "edits-fifth").join("notebooks/06c-what-clients-see.ipynb");
+    let chapter = files_of(FIFTH, "edits-fifth").join("notebooks/04-placement.ipynb");
     std::fs::write(&chapter, with_current_versions(&chapter).to_string()).unwrap();
     let said = passes(pillars().args(["check", "--edits"]).arg(chapter));
-    assert!(said.contains("06c-what-clients-see.json: unchanged"), "{said}");
+    assert!(said.contains("04-placement.json: unchanged"), "{said}");
 }
 
 #[test]
