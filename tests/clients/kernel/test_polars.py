@@ -146,7 +146,9 @@ class Polars(unittest.TestCase):
         rows = [row.format(at // 60, at % 60, "abc"[at % 3], at % 4) for at in range(600)]
         (self.folder / "requests.csv").write_text("\n".join(["Requests;;", "came;server;worked", *rows, "n/a;;"]))
         cells = re.findall(r"^```rust\n(.*?)\n```$", GUIDE.read_text(), re.DOTALL | re.MULTILINE)
-        shown = [self.value(cell) for cell in cells]
+        (saving,) = [cell for cell in cells if ".save(" in cell]
+        shown = [self.value(cell) for cell in cells if cell != saving]
+        self.assertEqual(self.run_cell(saving)[0]["status"], "ok")
         self.assertRegex(shown[0], r"south +400 ")
         self.assertIn("600 values", shown[1])
         self.assertIn("<svg", (self.folder / "slowest.svg").read_text())

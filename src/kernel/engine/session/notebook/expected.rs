@@ -1,8 +1,7 @@
 //! What a run from top to bottom would give each cell of an outline. An output or a value is out of date if its fingerprint
 //! differs from the expected one.
 
-use super::making::{Played, Values, Visible};
-use super::settled::Types;
+use super::making::{Played, Types, Values, Visible};
 use super::{Notebook, Place};
 use crate::definitions::Definitions;
 use crate::definitions::units::{Digest, digest};

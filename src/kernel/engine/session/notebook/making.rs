@@ -9,7 +9,6 @@
 //! compiler, which reports each `mut` that a program does not need.
 
 use super::Notebook;
-use super::settled::{Key, Types};
 use super::text::{Class, Known, TEST, Text};
 use crate::definitions::Definitions;
 use crate::definitions::units::{Digest, Mentioned, Reach, Unit, digest};
@@ -23,6 +22,12 @@ use std::sync::Arc;
 
 /// Values by name.
 pub type Values = BTreeMap<String, Arc<Making>>;
+
+/// A variable, identified by the cell that binds it and by its name.
+pub type Key = (CellId, String);
+
+/// The settled types that enter the fingerprints of a cell's statements.
+pub type Types = BTreeMap<Key, String>;
 
 /// What speaks for a cell's having changed a value, from the weakest to the strongest.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,8 +1,7 @@
 //! Decides how a cell of the notebook is compiled. The first attempt withholds all that the cell's earlier text has left
 //! behind, and all that no cell above it defines. Only what the compiler then misses is given back.
 
-use super::making::{Making, Played, Visible};
-use super::settled::Types;
+use super::making::{Making, Played, Types, Visible};
 use super::{Notebook, Place};
 use crate::compiler::diagnostic::Diagnostic;
 use crate::definitions::units::{Digest, Mentioned, Replacing, Unit, Written};

@@ -8,8 +8,8 @@
 //! The doubt ends in one of two ways. Either the variable's own cell runs again and leaves the type open, or a cell runs for
 //! which the compiler infers the same type once more.
 
-use super::making::{Making, Played};
-use super::{Notebook, Place};
+use super::making::{Key, Making, Played, Types};
+use super::{Notebook, Place, Text};
 use crate::definitions::Definitions;
 use crate::definitions::units::{Digest, digest};
 use crate::mir_types::without_paths;
@@ -18,12 +18,6 @@ use crate::variable::{Variable, Variables};
 use pillars_jupyter::CellId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-
-/// A variable, identified by the cell that binds it and by its name.
-pub type Key = (CellId, String);
-
-/// The settled types that enter the fingerprints of a cell's statements.
-pub type Types = BTreeMap<Key, String>;
 
 /// What a run from top to bottom is expected to give a variable whose type is in doubt. No real type equals it.
 const UNKNOWN: &str = "?";
@@ -116,26 +110,24 @@ impl Notebook {
     pub(super) fn follow_moves(&mut self) {
         let mut settlements = std::mem::take(&mut self.settlements);
         for Settlement { steps, variables, .. } in &mut settlements {
-            for (key, variable) in
-                variables.clone().into_iter().filter(|(key, _)| !self.still_binds(key))
-            {
-                let name = key.1;
-                let Some(step) = steps.iter().rfind(|it| it.names().any(|it| *it == name)) else {
-                    continue;
-                };
-                let has_it = |place: &&Place| {
-                    place
-                        .text
-                        .statements
-                        .iter()
-                        .any(|(_, it)| it.flow.shape == step.statement.flow.shape)
-                };
-                let heirs = self.places.iter().filter(|it| !self.has_compiled(it)).filter(has_it);
-                variables
-                    .extend(heirs.map(|heir| ((heir.id.clone(), name.clone()), variable.clone())));
+            let mut moved = variables.clone();
+            moved.retain(|key, _| !self.still_binds(key));
+            for ((_, name), variable) in moved {
+                let binding = steps.iter().rfind(|step| step.names().any(|it| *it == name));
+                for heir in binding.into_iter().flat_map(|step| self.new_places_of(step)) {
+                    variables.insert((heir.id.clone(), name.clone()), variable.clone());
+                }
             }
         }
         self.settlements = settlements;
+    }
+
+    /// The cells that have this statement, and have not run with it yet.
+    fn new_places_of<'a>(&'a self, step: &'a Step) -> impl Iterator<Item = &'a Place> {
+        let has_it = |text: &Text| {
+            text.statements.iter().any(|(_, it)| it.flow.shape == step.statement.flow.shape)
+        };
+        self.places.iter().filter(move |place| !self.has_compiled(place) && has_it(&place.text))
     }
 
     fn still_binds(&self, (binder, name): &Key) -> bool {

@@ -6,8 +6,7 @@
 
 use super::Notebook;
 use super::expected::Expected;
-use super::making::{Evidence, Making, Played};
-use super::settled::Key;
+use super::making::{Evidence, Key, Making, Played};
 use super::warning::{Prerequisites, Warning, some_names};
 use crate::definitions::units::{Digest, Unit};
 use crate::session::SessionState;
