@@ -9,7 +9,9 @@ use clap::Args;
 
 use crate::commands::check::{documents, indented};
 use crate::notebook::broken::{self, Purpose};
-use crate::notebook::compare::{Difference, differences, environments};
+use crate::notebook::compare::{
+    Difference, RENEW_PLAYERS, differences, environments, keep_unchanged, other_players,
+};
 use crate::notebook::document::Document;
 use crate::notebook::execution::{Manner, Outcome, execute};
 use crate::notebook::share::Share;
@@ -19,12 +21,16 @@ use crate::notebook::{jupytext, slides};
 ///
 /// Each change is shown, as by `pillars check`. A notebook in which a cell fails is not changed. If a
 /// notebook proposes edits, as in "Break it", their outputs are saved in the folder `broken` beside it.
+/// A cell stays as it is if only the player of an animation or a slider has changed.
 /// Slides that no longer agree with the notebook are named.
 #[derive(Args)]
 pub struct Accept {
     /// Notebooks or folders; a folder means all notebooks in it and its subfolders
     #[arg(required = true, value_name = "NOTEBOOK|DIR")]
     paths: Vec<PathBuf>,
+    /// Also save the cells in which only the player has changed
+    #[arg(long)]
+    renew_players: bool,
     #[command(flatten)]
     manner: Manner,
 }
@@ -38,8 +44,10 @@ impl Accept {
         let kept = documents(&self.paths)?;
         let again = kept.values().map(Document::again).collect();
         let edited: Vec<_> = kept.values().map(Document::again).collect();
-        let finish = move |now: Document, outcome, _| {
-            let (kept, name) = (&kept[&now.path], now.path.display());
+        let renew_players = self.renew_players;
+        let finish = move |mut now: Document, outcome, _| {
+            let kept = &kept[&now.path];
+            let name = kept.path.display();
             if outcome != Outcome::Fine {
                 told!("{name}: not changed, because not all cells ran");
                 return Ok(outcome);
@@ -53,6 +61,10 @@ impl Accept {
             for Difference { cell, what } in &found {
                 told!("{name}: {cell}: the output has changed:\n{}", indented(what));
             }
+            if let Some(players) = other_players(kept.cells(), now.cells()) {
+                told!("{name}: {players}{}", if renew_players { "" } else { RENEW_PLAYERS });
+            }
+            keep_unchanged(kept.cells(), now.cells_mut(), renew_players);
             if now.bytes()? == kept.bytes()? {
                 told!("{name}: unchanged");
             } else if !now.save(&now.path)? {
@@ -64,7 +76,7 @@ impl Accept {
         };
         match execute(again, self.manner, Share::default(), Rc::new(finish))? {
             ExitCode::SUCCESS => {
-                let status = broken::follow(&edited, self.manner, Purpose::Save)?;
+                let status = broken::follow(&edited, self.manner, Purpose::Save { renew_players })?;
                 for notebook in &edited {
                     slides::check(notebook);
                 }

@@ -14,7 +14,9 @@ use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 use crate::files::{hint, write_whole};
 use crate::notebook::broken::{self, Purpose};
-use crate::notebook::compare::{Difference, differences, environments};
+use crate::notebook::compare::{
+    Difference, RENEW_PLAYERS, differences, environments, other_players,
+};
 use crate::notebook::document::{Document, cell_name};
 use crate::notebook::execution::{Finish, Manner, Outcome, execute, notebooks};
 use crate::notebook::share::Share;
@@ -23,7 +25,9 @@ use crate::setup::progress::seconds;
 
 /// Run notebooks and compare the outputs with the saved ones
 ///
-/// Text, tables and vector graphics must match exactly; in bitmap images, small differences are ignored. The versions of
+/// Text, tables and vector graphics must match exactly; in bitmap images, small differences are ignored. Of an animation,
+/// a board or a live view, the recorded run, the still and the text are compared, but not the code of its player. A figure
+/// with sliders or menus is compared at every position. The versions of
 /// the compiler and of the library's crates are compared too. Outputs of cells with the tag `nbval-ignore-output` are not
 /// compared. `pillars check` never changes a notebook; `pillars accept` saves the new outputs. The exit status is 1 if
 /// something differs, a cell fails, or a slide is lost or outdated. A notebook in one of jupytext's text forms has no
@@ -77,6 +81,10 @@ impl Check {
             };
             for Difference { cell, what } in &found_here {
                 told!("{name}: {cell}: the output has changed:\n{}", indented(what));
+            }
+            let is_compared = outcome == Outcome::Fine && has_outputs;
+            if is_compared && let Some(players) = other_players(kept.cells(), now.cells()) {
+                told!("{name}: {players}{RENEW_PLAYERS}");
             }
             let of_slides = if outcome == Outcome::Fine { slides::check(kept) } else { vec![] };
             let same = environment.is_none() && found_here.is_empty() && of_slides.is_empty();
@@ -150,7 +158,8 @@ pub fn indented(text: &str) -> String {
 
 fn failed(kind: NonSuccessKind, what: &str) -> TestCaseStatus {
     let mut status = TestCaseStatus::non_success(kind);
-    let first = what.lines().find(|line| line.starts_with(['-', '+'])).or(what.lines().next());
+    // Only a diff's lines of context begin with a space.
+    let first = what.lines().find(|line| !line.starts_with(' ')).or(what.lines().next());
     status.set_message(first.unwrap_or_default()).set_description(what);
     status
 }

@@ -19,7 +19,10 @@ use sha2::{Digest as _, Sha256};
 
 use crate::commands::check::indented;
 use crate::files::{hint, write_whole};
-use crate::notebook::compare::{Difference, differences, is_ignored};
+use crate::notebook::compare::{
+    Difference, RENEW_PLAYERS, differences, has_other_player, has_same_results, is_ignored,
+    other_players,
+};
 use crate::notebook::document::{Document, cell_name, has_tag};
 use crate::notebook::edits::{self, Edit};
 use crate::notebook::execution::{INTERRUPTED, Manner, Outcome, execute};
@@ -29,7 +32,10 @@ use crate::notebook::share::Share;
 /// What becomes of the outputs.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {
-    Save,
+    /// A saved cell that differs only in its player stays as it is, unless `renew_players` is set.
+    Save {
+        renew_players: bool,
+    },
     Compare,
 }
 
@@ -102,7 +108,7 @@ impl<'a> Trials<'a> {
         let ignored =
             cells.iter().filter(|cell| is_ignored(cell)).filter_map(|it| it["id"].as_str());
         let record = json!({ "version": 1, "code": hash_of_code(cells), "edits": self.results });
-        keep(&file_of(&self.sound.path), &record, &ignored.collect(), purpose)
+        keep(&file_of(&self.sound.path), record, &ignored.collect(), purpose)
     }
 }
 
@@ -211,24 +217,55 @@ fn without(mut record: Value, ignored: &BTreeSet<&str>) -> Value {
     record
 }
 
+/// The cells of all edits in a record.
+fn cells(record: &Value) -> Vec<Value> {
+    let edits = record["edits"].as_array().into_iter().flatten();
+    edits.flat_map(|edit| edit["cells"].as_array()).flatten().cloned().collect()
+}
+
+/// Puts the saved cells into a new record wherever their results are the same. Returns whether a player is renewed.
+fn keep_unchanged(saved: &Value, record: &mut Value, renew_players: bool) -> bool {
+    let mut is_renewed = false;
+    for edit in record["edits"].as_array_mut().into_iter().flatten() {
+        let is_same =
+            |other: &&Value| ["cell", "old", "new"].iter().all(|it| other[it] == edit[it]);
+        let same_edits = saved["edits"].as_array().into_iter().flatten().filter(is_same);
+        let saved_cells: Vec<&Value> =
+            same_edits.flat_map(|it| it["cells"].as_array()).flatten().collect();
+
+        for now in edit["cells"].as_array_mut().into_iter().flatten() {
+            let Some(kept) = saved_cells.iter().find(|it| it["id"] == now["id"]) else { continue };
+            if renew_players && has_other_player(kept, now) {
+                is_renewed = true;
+            } else if has_same_results(kept, now) {
+                now.clone_from(kept);
+            }
+        }
+    }
+    is_renewed
+}
+
 fn keep(
     file: &Path,
-    record: &Value,
+    mut record: Value,
     ignored: &BTreeSet<&str>,
     purpose: Purpose,
 ) -> Result<Outcome> {
     let name = file.display();
     let text = fs::read_to_string(file).unwrap_or_default();
-    let kept = without(serde_json::from_str(&text).unwrap_or_default(), ignored);
+    let saved: Value = serde_json::from_str(&text).unwrap_or_default();
+    let renew_players = purpose == Purpose::Save { renew_players: true };
+    if let Some(players) = other_players(&cells(&saved), &cells(&record)) {
+        told!("{name}: {players}{}", if renew_players { "" } else { RENEW_PLAYERS });
+    }
+    let is_renewed = keep_unchanged(&saved, &mut record, renew_players);
+
+    let kept = without(saved, ignored);
     let now = without(record.clone(), ignored);
-    if kept == now {
+    if kept == now && !is_renewed {
         told!("{name}: unchanged");
         return Ok(Outcome::Fine);
     }
-    let cells = |record: &Value| -> Vec<Value> {
-        let edits = record["edits"].as_array().into_iter().flatten();
-        edits.flat_map(|edit| edit["cells"].as_array()).flatten().cloned().collect()
-    };
     for Difference { cell, what } in differences(&cells(&kept), &cells(&now)) {
         told!("{name}: {cell}: the output after an edit has changed:\n{}", indented(&what));
     }

@@ -1,17 +1,24 @@
 //! Compares the outputs that are saved in a notebook with those that it gives now.
 //!
 //! Text, tables and vector graphics must match exactly. Bitmap images may differ so little that nobody sees it, because
-//! another version of a font library draws letters slightly differently.
+//! another version of a font library draws letters slightly differently. Of an animation, a board or a live view, the
+//! recorded run, the still and the text are compared, at every position of its controls. The code that shows them, the
+//! *player*, is not a result.
 
-use std::io::Cursor;
+mod bitmaps;
+mod figures;
+mod lines;
+mod markup;
+mod masking;
+mod played;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use pillars_jupyter::non_finite;
 use pillars_prebuild::Environment;
 use serde_json::Value;
-use similar::TextDiff;
 
+use self::lines::changed;
+use self::markup::{Page, SLIDER_CALL};
+use self::masking::{remove_thread_numbers, without_base64, without_thread_numbers};
 use crate::notebook::document::{cell_name, has_tag};
 use crate::notebook::outputs::{join, plain};
 
@@ -21,15 +28,8 @@ const IGNORED: [&str; 2] = ["nbval-ignore-output", "skip-execution"];
 /// The MIME type under which JupyterLab saves a slider. Its content has a random id, so it is not compared.
 const SLIDER: &str = "application/vnd.jupyter.widget-view+json";
 
-/// Two values of a colour channel, from 0 to 255, count as equal if they differ by at most this much.
-const SHADE: u8 = 16;
-
-/// One pixel in this many may have another colour.
-const PIXELS: usize = 1000;
-
-/// Lines of a difference that are shown, and characters of each.
-const LINES: usize = 24;
-const WIDTH: usize = 160;
+/// What follows the line of [`other_players`] if the players stay as they are.
+pub const RENEW_PLAYERS: &str = "; `pillars accept --renew-players` saves the current one";
 
 /// A cell whose outputs have changed.
 #[derive(Debug, PartialEq, Eq)]
@@ -51,18 +51,95 @@ pub fn differences(kept: &[Value], now: &[Value]) -> Vec<Difference> {
     let compared = cells.filter(|(_, (cell, _))| cell["cell_type"] == "code" && !is_ignored(cell));
     compared
         .filter_map(|(index, (kept, now))| {
-            let (mut before, after) = (outputs(kept), outputs(now));
-            if asks(kept) {
-                // JupyterLab saves help texts as if they were outputs of the cell.
-                let is_help = |output: &Value| output["output_type"] == "display_data";
-                while before.len() > after.len() && before.last().is_some_and(is_help) {
-                    before.pop();
-                }
-            }
-            let what = non_finite::restored(difference(&before, &after)?);
+            let what = non_finite::restored(in_cell(kept, now)?);
             Some(Difference { cell: cell_name(index, kept), what })
         })
         .collect()
+}
+
+fn in_cell(kept: &Value, now: &Value) -> Option<String> {
+    let (mut before, mut after) = (outputs(kept), outputs(now));
+    if asks(kept) {
+        // JupyterLab saves help texts as if they were outputs of the cell.
+        let is_help = |output: &Value| output["output_type"] == "display_data";
+        while before.len() > after.len() && before.last().is_some_and(is_help) {
+            before.pop();
+        }
+    }
+
+    // An output that was played with gets a message instead of a diff, which would only show the reader's moves.
+    let mut report = vec![];
+    for at in 0..before.len().min(after.len()) {
+        if let Some(message) = played::message(after[..at].last(), &before[at], &after[at]) {
+            report.push(message);
+            before[at].clone_from(&after[at]);
+        }
+    }
+    report.extend(difference(&before, &after));
+
+    // The figures behind controls are compared even if more has changed, because the reader cannot see them at a glance.
+    for outputs in [&mut before, &mut after] {
+        outputs.retain(|output| html(output).contains(SLIDER_CALL));
+    }
+    for at in 0..before.len().max(after.len()) {
+        let [kept, now] = [&before, &after].map(|outputs| outputs.get(at).map_or("", html));
+        if kept != now {
+            report.extend(figures::behind_controls(&Page::read(kept), &Page::read(now)));
+        }
+    }
+    (!report.is_empty()).then(|| report.join("\n"))
+}
+
+/// Whether a cell shows the same results after a run as before it.
+pub fn has_same_results(kept: &Value, now: &Value) -> bool {
+    in_cell(kept, now).is_none()
+}
+
+/// Whether a cell has other scripts or style sheets of the library after a run than before it.
+pub fn has_other_player(kept: &Value, now: &Value) -> bool {
+    let (kept, now) = (outputs(kept), outputs(now));
+    let player = |outputs: &[Value]| -> Vec<String> {
+        outputs.iter().flat_map(|output| Page::read(html(output)).player).collect()
+    };
+    kept.iter().map(html).ne(now.iter().map(html)) && player(&kept) != player(&now)
+}
+
+/// One line about the cells that differ only in their player, if there are any.
+pub fn other_players(kept: &[Value], now: &[Value]) -> Option<String> {
+    let cells = kept.iter().zip(now);
+    let count = cells
+        .filter(|(kept, now)| has_other_player(kept, now) && has_same_results(kept, now))
+        .count();
+    let cells = if count == 1 { "cell" } else { "cells" };
+    (count > 0).then(|| format!("in {count} {cells}, only the player has changed"))
+}
+
+/// Puts the saved outputs back into each cell that differs only in the number of a thread or, unless `renew_players` is
+/// set, in its player. Saving such a cell would change the file although no result has changed.
+pub fn keep_unchanged(kept: &[Value], now: &mut [Value], renew_players: bool) {
+    let names_thread = |cell: &Value| {
+        let text = cell["outputs"].to_string();
+        without_thread_numbers(&text) != text
+    };
+    for (kept, now) in kept.iter().zip(now).filter(|(kept, now)| kept["outputs"] != now["outputs"])
+    {
+        let may_stay = if has_other_player(kept, now) { !renew_players } else { names_thread(now) };
+        if !(may_stay && has_same_results(kept, now)) {
+            continue;
+        }
+
+        // The cell has a new number if cells were added above it, and its result carries that number too.
+        let mut outputs = kept["outputs"].clone();
+        let counts = outputs.as_array_mut().into_iter().flatten();
+        for count in counts.filter_map(|output| output.get_mut("execution_count")) {
+            count.clone_from(&now["execution_count"]);
+        }
+        now["outputs"] = outputs;
+    }
+}
+
+fn html(output: &Value) -> &str {
+    output["data"]["text/html"].as_str().unwrap_or_default()
 }
 
 /// Whether a cell asks for help, as by `?Queue`.
@@ -107,6 +184,7 @@ fn outputs(cell: &Value) -> Vec<Value> {
             joined.push(output.clone());
         }
     }
+    joined.iter_mut().for_each(remove_thread_numbers);
     joined
 }
 
@@ -166,9 +244,14 @@ fn difference(kept: &[Value], now: &[Value]) -> Option<String> {
     })
 }
 
-/// The outputs of a cell as a person reads them.
+/// The outputs of a cell as a person reads them, at every position of their controls.
 pub fn shown(cell: &Value) -> String {
-    outputs(cell).iter().map(readable).collect()
+    let text = |output: &Value| {
+        let has_player = html(output).contains("<script");
+        let hidden = has_player.then(|| figures::hidden_results(&Page::read(html(output))));
+        without_base64(&readable(output)) + &hidden.unwrap_or_default()
+    };
+    outputs(cell).iter().map(text).collect()
 }
 
 /// An output as a person reads it.
@@ -193,128 +276,24 @@ fn in_form(mime: &str, kept: &Value, now: &Value) -> Option<String> {
         return changed(&format!("{kept:#}\n"), &format!("{now:#}\n"));
     };
     match mime {
-        "image/png" => pixels(kept, now),
-        _ => changed(&unpacked(kept), &unpacked(now))
-            .or(Some("only the line endings differ".to_owned())),
-    }
-}
-
-/// Markup with one element per line, in which embedded SVG images are decoded.
-fn unpacked(markup: &str) -> String {
-    const DRAWING: &str = "data:image/svg+xml;base64,";
-    let mut text = String::new();
-    let mut rest = markup;
-    while let Some((before, after)) = rest.split_once(DRAWING) {
-        let (data, behind) = after.split_at(after.find(['"', '\'']).unwrap_or(after.len()));
-        text.push_str(before);
-        match STANDARD.decode(data) {
-            Ok(bytes) => text.push_str(&String::from_utf8_lossy(&bytes)),
-            Err(_) => text.push_str(data),
+        "image/png" => bitmaps::pixels(kept, now),
+        "text/html" | "image/svg+xml" => {
+            figures::difference(&Page::read(kept).figure, &Page::read(now).figure)
         }
-        rest = behind;
-    }
-    text.push_str(rest);
-    text.replace("><", ">\n<")
-}
-
-/// The lines that have changed, if any.
-fn changed(kept: &str, now: &str) -> Option<String> {
-    if kept == now {
-        return None;
-    }
-    let diff = TextDiff::from_lines(kept, now);
-    let diff = diff.unified_diff().context_radius(1).to_string();
-    // Without the lines that give line numbers.
-    let mut lines = diff.lines().filter(|line| !line.starts_with("@@"));
-    let short = |line: &str| excerpt(line, &diff);
-    let mut shown: Vec<String> = lines.by_ref().take(LINES).map(short).collect();
-    let more = lines.count();
-    if more > 0 {
-        shown.push(format!("… and {more} more lines"));
-    }
-    Some(shown.join("\n"))
-}
-
-/// A line of a diff. A long one is cut around the place where it leaves the most similar line of the other side.
-fn excerpt(line: &str, diff: &str) -> String {
-    let (sign, text) = line.split_at_checked(1).unwrap_or(("", line));
-    let others = diff.lines().filter_map(|other| match sign {
-        "-" => other.strip_prefix('+'),
-        "+" => other.strip_prefix('-'),
-        _ => None,
-    });
-    let common = |other: &str| text.chars().zip(other.chars()).take_while(|(a, b)| a == b).count();
-    let same = others.map(common).max().unwrap_or(0);
-
-    let line = match same > WIDTH * 3 / 4 {
-        true => format!("{sign}…{}", String::from_iter(text.chars().skip(same - WIDTH / 2))),
-        false => line.to_owned(),
-    };
-    match line.char_indices().nth(WIDTH) {
-        Some((end, _)) => format!("{}…", &line[..end]),
-        None => line,
-    }
-}
-
-/// How two pictures differ, if one can see it.
-fn pixels(kept: &str, now: &str) -> Option<String> {
-    let (kept, now) = match (decoded(kept), decoded(now)) {
-        (Ok(kept), Ok(now)) => (kept, now),
-        (Err(fault), _) | (_, Err(fault)) => return Some(fault),
-    };
-    if kept.0 != now.0 {
-        let [was, is] = [kept.0, now.0].map(|(width, height)| format!("{width} x {height}"));
-        return Some(format!("the size of the picture has changed from {was} to {is} pixels"));
-    }
-    // Most stretches are equal, which is much quicker to see than that each pixel is close.
-    let stretches = kept.1.chunks(32).zip(now.1.chunks(32)).filter(|(one, other)| one != other);
-    let pairs = stretches.flat_map(|(one, other)| one.iter().zip(other));
-    let apart = |(one, other): &(&Colour, &Colour)| {
-        one.iter().zip(*other).any(|(one, other)| one.abs_diff(*other) > SHADE)
-    };
-    let (all, others) = (kept.1.len(), pairs.filter(apart).count());
-    (others * PIXELS > all)
-        .then(|| format!("{others} of {all} pixels of the picture have changed colour"))
-}
-
-/// Red, green, blue and alpha.
-type Colour = [u8; 4];
-
-/// The most pixels that are decoded. A few bytes of PNG can claim any size.
-const MOST_PIXELS: u64 = 50_000_000;
-
-/// Width, height and colours of a PNG in Base64, whatever colour type it has, or else the difference to report.
-fn decoded(picture: &str) -> Result<((u32, u32), Vec<Colour>), String> {
-    let invalid = || "one of the two pictures is not a valid PNG image".to_owned();
-    let bytes = STANDARD.decode(picture.split_whitespace().collect::<String>());
-    let mut decoder = png::Decoder::new(Cursor::new(bytes.map_err(|_| invalid())?));
-    let (width, height) = decoder.read_header_info().map_err(|_| invalid())?.size();
-    if u64::from(width) * u64::from(height) > MOST_PIXELS {
-        return Err(format!(
-            "the two pictures differ in their bytes, and one claims {width} x {height} pixels, but at most {} million are compared; make it smaller",
-            MOST_PIXELS / 1_000_000
-        ));
-    }
-    Ok(((width, height), colours(decoder).ok_or_else(invalid)?))
-}
-
-fn colours(mut decoder: png::Decoder<Cursor<Vec<u8>>>) -> Option<Vec<Colour>> {
-    decoder.set_transformations(png::Transformations::ALPHA | png::Transformations::STRIP_16);
-    let mut reader = decoder.read_info().ok()?;
-    let mut samples = vec![0; reader.output_buffer_size()?];
-    let info = reader.next_frame(&mut samples).ok()?;
-    let samples = &samples[..info.buffer_size()];
-    let of_grey = |&[grey, opaque]: &[u8; 2]| [grey, grey, grey, opaque];
-    match info.color_type {
-        png::ColorType::Rgba => Some(samples.as_chunks().0.to_vec()),
-        png::ColorType::GrayscaleAlpha => Some(samples.as_chunks().0.iter().map(of_grey).collect()),
-        _ => None,
+        // Jupyter stores these in base64.
+        _ if mime.starts_with("image/") || mime == "application/pdf" => {
+            Some("the content has changed".to_owned())
+        }
+        _ => changed(kept, now),
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::bitmaps::SHADE;
     use super::*;
+    use base64::Engine as _;
+    use base64::engine::general_purpose::STANDARD;
     use serde_json::json;
 
     fn picture(shade: u8, changed: usize) -> String {
@@ -348,16 +327,6 @@ mod tests {
 
     fn cell(tags: &[&str], outputs: Value) -> Value {
         json!({"cell_type": "code", "id": "c", "metadata": {"tags": tags}, "outputs": outputs})
-    }
-
-    #[test]
-    fn a_long_line_is_cut_around_its_difference() {
-        for length in [0, WIDTH - 10, WIDTH, 5000] {
-            let line = |value| format!("{} is {value} ms{}\n", "é".repeat(length), "x".repeat(500));
-            let said = changed(&line(9), &line(2)).unwrap();
-            assert!(said.contains("is 9 ms") && said.contains("is 2 ms"), "{said}");
-            assert!(said.lines().all(|it| it.chars().count() <= WIDTH + 1));
-        }
     }
 
     #[test]
@@ -413,12 +382,5 @@ mod tests {
             let found = differences(&[cell(source, &[&help])], &[cell(source, &[])]);
             assert_eq!(found.is_empty(), same, "{source}");
         }
-    }
-
-    #[test]
-    fn a_long_difference_is_cut() {
-        let lines = |digit: &str| digit.repeat(WIDTH + 5) + "\n" + &format!("{digit}\n").repeat(99);
-        let told = changed(&lines("1"), &lines("2")).unwrap();
-        assert!(told.ends_with("more lines") && told.lines().count() == LINES + 1, "{told}");
     }
 }
