@@ -11,9 +11,10 @@ from collections.abc import Mapping
 
 import cache
 import table
+from areas import matches
 from job import ROOT, Job
 from runner import LOGS, Runner
-from stamps import UNFINISHED, Stamps, matches
+from stamps import UNFINISHED, Stamps
 
 
 def arguments(script: str) -> argparse.Namespace:
@@ -23,6 +24,7 @@ def arguments(script: str) -> argparse.Namespace:
     parser.add_argument("--owed", action="store_true", help="list the jobs that would run, and run none")
     parser.add_argument("--fresh", action="store_true", help="ignore all stamps")
     parser.add_argument("--job", action="append", default=[], help="only the jobs of this name, which may have a *")
+    parser.add_argument("--no-skips", action="store_true", help="fail if a job can test nothing on this machine")
     parser.set_defaults(k=None)
     if script == "wheel/release":
         parser.add_argument("-k", metavar="WORDS", help="only these tests of the wheels, as pytest selects them")
@@ -88,7 +90,10 @@ def main() -> None:
     counted = [results.get(it.name, "skipped") for it in chosen]
     counts = ", ".join(f"{counted.count(it)} {it}" for it in ("passed", "failed", "skipped"))
     print(f"\njobs: {counts} in {time.monotonic() - begun:.0f} s; the logs are in {LOGS.relative_to(ROOT)}")
-    if failed := [name for name, result in results.items() if result == "failed"]:
+    if untested := [name for name, result in results.items() if result == "skipped"]:
+        print(f"These could test nothing on this machine, and their logs say why: {', '.join(untested)}")
+    failures = ("failed", "skipped") if given.no_skips else ("failed",)
+    if failed := [name for name, result in results.items() if result in failures]:
         sys.exit(f"These have failed: {', '.join(failed)}")
 
 

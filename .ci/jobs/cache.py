@@ -8,8 +8,9 @@ import sys
 import time
 from pathlib import Path
 
+from areas import matches
 from job import ROOT
-from stamps import compiler, digest, files, matches
+from stamps import compiler, digest, files
 
 TARGET = ROOT / "target"
 HOME = TARGET / "tmp/pillars-home"

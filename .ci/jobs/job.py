@@ -19,7 +19,7 @@ class Job:
     # For bash, with the functions of .ci/steps.
     command: str
     needs: tuple[str, ...] = ()
-    # Patterns for the chapters and guides that it reads. All other files are inputs of every job.
+    # The areas of areas.py that it reads, and patterns for files of other areas.
     reads: tuple[str, ...] = ("*",)
     # The programs that it starts or provides, beside the usual ones of stamps.py. A job inherits those of its needs.
     tools: tuple[str, ...] = ()

@@ -8,12 +8,11 @@ import subprocess
 import uuid
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from fnmatch import fnmatchcase
 from pathlib import Path
 
+from areas import is_input, matches
 from job import ROOT, Job
 
-CHAPTERS_AND_GUIDES = ("notebooks/[0-9]*", "notebooks/broken/*", "src/cli/setup/chapters.sha256", "docs/*", "[A-Z]*.md")
 USUAL_TOOLS = ("cc", "git", "node", "python3")
 # The variables that can change what a test does.
 SETTINGS = (
@@ -24,6 +23,7 @@ SETTINGS = (
     "RAYON_*",
     "*SEED*",
     "UPDATE_*",
+    "CHAPTER",
     "EVCXR",
     "LEVEL",
     "MODELS",
@@ -36,10 +36,6 @@ SETTINGS = (
 
 # The stamps that last only until a run has ended.
 UNFINISHED = ROOT / "target/ci/unfinished"
-
-
-def matches(name: str, patterns: tuple[str, ...]) -> bool:
-    return any(fnmatchcase(name, pattern) for pattern in patterns)
 
 
 def digest(*parts: object) -> str:
@@ -75,7 +71,7 @@ def files(is_wanted: Callable[[str], bool]) -> str:
 
 
 def inputs(job: Job) -> str:
-    return files(lambda name: not matches(name, CHAPTERS_AND_GUIDES) or matches(name, job.reads))
+    return files(lambda name: is_input(name, job.reads))
 
 
 def installed(tool: str) -> object:

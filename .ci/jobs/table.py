@@ -10,16 +10,17 @@ from dataclasses import replace
 from pathlib import Path
 
 from job import CORES, ROOT, Job
+from reads import ALL_FILES, OUTPUTS, READS, SHARED, chapter_reads, own_files
 
 FULL = (
-    "api models browser book mistakes exercises grading hub slurm proxies stores valgrind spin polars debian arm macos "
-    "lectures other evcxr releases"
+    "api models electives browser book mistakes exercises grading hub slurm proxies stores valgrind spin polars debian "
+    "arm macos lectures other evcxr releases"
 )
 
 # For each script: the parts that it runs by default, and those that it runs only by name.
 SCRIPTS: dict[str, tuple[list[str], list[str]]] = {
     ".ci/run": (["run"], []),
-    ".ci/full": (FULL.split(), ["thorough"]),
+    ".ci/full": (FULL.split(), ["older", "thorough"]),
     "wheel/release": (["wheels"], []),
 }
 PARTS = [part for usual, further in SCRIPTS.values() for part in usual + further]
@@ -28,17 +29,23 @@ PARTS = [part for usual, further in SCRIPTS.values() for part in usual + further
 BROWSERS = filter(shutil.which, ["chromium", "chromium-browser", "google-chrome"])
 BROWSER = os.environ.get("PILLARS_BROWSER") or next(BROWSERS, "chromium")
 
-# The test programs that `cargo test` leaves out, with their parts.
-PROGRAMS = {
-    **dict.fromkeys(["differential", "sessions", "generated", "edited", "labs", "daily", "judge", "outlines"], "run"),
-    "models": "models",
+# The test programs of .ci/run that `cargo test` leaves out.
+PROGRAMS = ["differential", "sessions", "generated", "edited", "labs", "daily", "judge", "outlines", "models"]
+
+# The releases whose notebooks must still run, with their parts. Only the latest one is tested each night.
+LATEST_RELEASE = "86bfbf12"
+RELEASES = {
+    **dict.fromkeys(["562a148", "9d55347", "963ef7fb", "b2494e70", "c259563b"], "older"),
+    LATEST_RELEASE: "releases",
 }
+
+CHAPTERS = sorted(it.stem for it in ROOT.glob("notebooks/*.ipynb"))
 
 KERNEL = ("kernel", "clients")
 TEST = "cargo test --locked --no-fail-fast"
 ALL_TESTS = "--lib --bins --test '*'"
 # Any other program is compiled by the first job that runs it, and marked.py audits it then.
-TESTS_OF_RUN = "--lib --bins --tests " + " ".join(f"--test {it}" for it, part in PROGRAMS.items() if part == "run")
+TESTS_OF_RUN = "--lib --bins --tests " + " ".join(f"--test {it}" for it in PROGRAMS)
 POLARS = "--profile quick --package pillars-polars"
 EVCXR = "--package pillars-cli --package pillars-evcxr --features evcxr"
 
@@ -67,20 +74,55 @@ ALWAYS = [
     Job("cargo test", "run", TEST, KERNEL, cores=CORES),
 ]
 
+LIBRARY = ("models", "library", "src/shared/*")
 COMMANDS = [
-    Job("markers", "run", f"marked audit {TESTS_OF_RUN}; pytest tests/clients --collect-only -q", KERNEL, reads=()),
-    Job("rustdoc", "api", "RUSTDOCFLAGS='--deny warnings' cargo doc --locked --no-deps", reads=()),
-    Job("old programs", "api", "python3 tests/api/check.py", reads=()),
-    Job("host programs", "api", f"{TEST} --package pillars-course --no-default-features --test library", cores=CORES),
-    Job("pillars-polars", "polars", f"{TEST} {POLARS}", ("polars",), cores=CORES),
+    Job(
+        "markers",
+        "run",
+        f"marked audit {TESTS_OF_RUN}; pytest tests/clients --collect-only -q",
+        KERNEL,
+        reads=(*OUTPUTS, "tests", "project", "publishing", "grading"),
+    ),
+    Job("rustdoc", "api", "RUSTDOCFLAGS='--deny warnings' cargo doc --locked --no-deps", reads=OUTPUTS),
+    # The latest release has all that the earlier ones had, so .ci/run needs only this comparison.
+    Job(
+        "public API",
+        "run",
+        f"with_history {LATEST_RELEASE}; python3 tests/api/check.py {LATEST_RELEASE}",
+        reads=(*LIBRARY, "tests/api/*"),
+    ),
+    Job("old programs", "api", "python3 tests/api/check.py", reads=(*LIBRARY, "tests/api/*")),
+    Job(
+        "host programs",
+        "api",
+        f"{TEST} --package pillars-course --no-default-features --test library",
+        reads=(
+            *OUTPUTS,
+            "tests/library/*",
+            "tests/models/*",
+            "notebooks/[0-9]*",
+            *SHARED,
+            "benches/store/*",
+        ),
+        cores=CORES,
+    ),
+    Job("pillars-polars", "polars", f"{TEST} {POLARS}", ("polars",), (*OUTPUTS, "tests/library/*"), cores=CORES),
     Job(
         "evcxr",
         "evcxr",
         f"clippy --all-targets {EVCXR}; {TEST} {EVCXR} --lib --test differential -- --include-ignored",
         KERNEL,
+        READS["differential"],
         is_alone=True,
     ),
-    Job("labs with ten seeds", "thorough", f"LAB_SEEDS=10 {TEST} --test labs -- --ignored", KERNEL, cores=CORES),
+    Job(
+        "labs with ten seeds",
+        "thorough",
+        f"LAB_SEEDS=10 {TEST} --test labs -- --ignored",
+        KERNEL,
+        READS["labs"],
+        cores=CORES,
+    ),
     Job("wheels", "wheels", "web_rust; python3 wheel/complete.py", cores=CORES, makes="target/complete"),
 ]
 
@@ -95,7 +137,7 @@ IGNORED = dict.fromkeys(PILLARS, "models") | {
     "pillars_engine": "macos",
     "platforms": "arm debian",
     "prebuilt": "polars",
-    "release": "releases thorough",
+    "release": "older releases thorough",
     "tidy": "run",
 }
 
@@ -131,30 +173,6 @@ PREFIXES = {
 }
 ALONE = {"arm", "debian", "hub", "proxies", "slurm", "stores", "test_polars_build", "test_wheel"}
 
-# The programs and files that are known to read no other chapters and guides than these.
-READS: dict[str, tuple[str, ...]] = {
-    **dict.fromkeys([*PILLARS, "edited", "generated", "judge", "labs", "outlines", "sessions"], ()),
-    **dict.fromkeys(["test_comms", "test_completion", "test_display", "test_frames", "test_homework", "test_jobs"], ()),
-    **dict.fromkeys(
-        ["test_interrupted_memory", "test_parameters", "test_servers", "test_services", "test_session"], ()
-    ),
-    **dict.fromkeys(["test_browser", "test_notebook", "test_queue_picture", "test_run_picture"], ("notebooks/01b-*",)),
-    "daily": ("notebooks/00-*",),
-    "differential": ("docs/reference.md", "docs/rust.md"),
-    "models": ("notebooks/08d-*", "docs/estimates.md"),
-    "release": ("notebooks/00-*",),
-    "test_doubts": ("docs/estimates.md",),
-    "test_experiments": ("docs/experiments.md",),
-    "test_first_start": ("notebooks/0[01]-*",),
-    "test_guide": ("README.md", "docs/library.md", "docs/protocols.md", "docs/students.md"),
-    "test_live": (),
-    "test_invitations": ("notebooks/0[0156]-*",),
-    "test_plotters": (),
-    "test_underlines": (),
-    "test_nbconvert": ("notebooks/01-*",),
-    "test_widgets": (),
-}
-
 
 def jobs(tests_of_wheels: str | None) -> list[Job]:
     always = [replace(job, is_always_run=True) for job in ALWAYS]
@@ -172,17 +190,36 @@ def test_job(subject: str, part: str, command: str, *groups: str) -> Job:
     # The build of polars alone would take a tenth of the time that .ci/run has.
     if part == "run" and "polars" in needs:
         part = "polars"
-    return Job(name, part, command, needs, READS.get(subject, ("*",)), is_alone=not ALONE.isdisjoint(keys))
+    return Job(name, part, command, needs, READS.get(subject, ALL_FILES), is_alone=not ALONE.isdisjoint(keys))
 
 
 def rust_jobs() -> Iterator[Job]:
-    for program, part in PROGRAMS.items():
-        yield replace(test_job(program, part, f"{TEST} --test {program}"), cores=CORES)
+    for program in PROGRAMS:
+        yield replace(test_job(program, "run", f"{TEST} --test {program}"), cores=CORES)
     for program, parts in IGNORED.items():
         target = f"--lib --package {program.replace('_', '-')}" if "_" in program else f"--test {program}"
         for part in parts.split():
             job = test_job(program, part, f"marked {part} {target}")
-            yield replace(job, name=f"slow {job.name}", cores=CORES)
+            yield from divided(replace(job, name=f"slow {job.name}", cores=CORES), program)
+
+
+def divided(job: Job, program: str) -> Iterator[Job]:
+    """The longest jobs become several that can pass separately: one for each release, or for each chapter's mistakes."""
+    if program == "release" and job.part in RELEASES.values():
+        for commit in (commit for commit, part in RELEASES.items() if part == job.part):
+            yield replace(job, name=f"release {commit}", command=f"{job.command} -- release_{commit}::")
+    elif program == "notebooks" and job.part == "mistakes":
+        for chapter in (it for it in CHAPTERS if (ROOT / f"tests/notebooks/mistakes/{it}.txt").exists()):
+            command, reads = f"CHAPTER={chapter} {job.command}", chapter_reads("mistakes", "mistakes", chapter)
+            yield replace(job, name=f"mistakes {chapter}", command=command, reads=reads)
+    elif job.part == "thorough" and program == "release":
+        yield replace(job, reads=ALL_FILES)
+    else:
+        yield job
+
+
+def is_elective(chapter: str) -> bool:
+    return "**Elective:**" in (ROOT / f"notebooks/{chapter}.ipynb").read_text("utf-8")
 
 
 def python_jobs(file: Path) -> Iterator[Job]:
@@ -192,14 +229,19 @@ def python_jobs(file: Path) -> Iterator[Job]:
     if not parts and "cargo" not in markers:
         sys.exit(f"no job runs {file}: mark its tests with a part, such as `pytestmark = pytest.mark.run`")
 
+    own = own_files(ROOT / file)
     for part in parts:
         command = f"pytest {file} -m {part}"
         if file.parent.name != "chapters":
-            yield test_job(file.stem, part, command, file.parent.name)
+            job = test_job(file.stem, part, command, file.parent.name)
+            yield replace(job, reads=(*job.reads, *own))
             continue
-        for chapter in sorted(it.stem for it in ROOT.glob("notebooks/*.ipynb")):
+        for chapter in CHAPTERS:
             job = test_job(file.stem, part, f"{command} --chapter={shlex.quote(chapter)}", chapter)
-            yield replace(job, name=f"{job.name} {chapter}", reads=(f"notebooks/*{chapter}.*",))
+            # The electives would take .ci/run too close to its limit of an hour.
+            if job.part == "run" and is_elective(chapter):
+                job = replace(job, part="electives")
+            yield replace(job, name=f"{job.name} {chapter}", reads=(*chapter_reads(file.stem, part, chapter), *own))
 
 
 def wheel_jobs(words: str | None) -> Iterator[Job]:

@@ -15,6 +15,9 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
+        with:
+          # The public API is compared with that of the latest release.
+          fetch-depth: 0
       - uses: actions/cache/restore@v5
         id: cache
         with:

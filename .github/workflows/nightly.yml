@@ -1,10 +1,12 @@
-# Runs .ci/full each night: the checks that are too slow for every change.
+# Runs .ci/full and .ci/run each night. Both ignore all stamps, so they also find a fault that a job has missed because
+# it reads more than .ci/jobs/reads.py says.
 name: nightly
 
 on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -16,7 +18,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          # The notebooks of earlier versions come from the history.
+          # The notebooks of the latest release come from the history.
           fetch-depth: 0
       - uses: actions/cache/restore@v5
         with:
@@ -28,7 +30,29 @@ jobs:
       - name: Install the programs that the tests start
         run: sudo apt-get update && sudo apt-get install --yes valgrind spin slurmctld slurmd slurm-client munge nginx haproxy memcached poppler-utils fonts-liberation
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/full api models browser book lectures mistakes exercises grading hub slurm proxies stores valgrind spin polars macos other evcxr releases
+      - run: .ci/full --fresh api models electives browser book lectures mistakes exercises grading slurm proxies stores valgrind spin polars macos other evcxr releases
+  run:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - run: .ci/run --fresh
+  # The hub's test creates users and mounts, so it needs root.
+  hub:
+    runs-on: ubuntu-latest
+    container:
+      image: rust:1.95.0-bookworm
+      options: --privileged
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - run: apt-get update && apt-get install --yes python3-venv
+      - run: .ci/full --no-skips hub
   # These parts take their Rust from the packages of Debian 12.
   debian:
     runs-on: ubuntu-latest
@@ -37,4 +61,4 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: apt-get update && apt-get install --yes python3-venv
-      - run: .ci/full debian arm
+      - run: .ci/full --no-skips debian arm

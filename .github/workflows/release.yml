@@ -1,5 +1,5 @@
-# For each tag: the tests that take too long for .ci/run, and wheel/release, which builds the wheels and tests them. The
-# files go to the GitHub release, and to PyPI if the repository's variable PUBLISH_TO_PYPI is `true`.
+# For each tag: the nightly tests, those that take too long even for the night, and wheel/release, which builds the wheels
+# and tests them. The files go to the GitHub release, and to PyPI if the repository's variable PUBLISH_TO_PYPI is `true`.
 name: release
 
 on:
@@ -10,9 +10,11 @@ permissions:
   contents: read
 
 jobs:
+  nightly:
+    uses: ./.github/workflows/nightly.yml
   tests:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v7
         with:
@@ -21,7 +23,7 @@ jobs:
       - name: Allow the namespaces in which submissions are graded
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/full releases thorough
+      - run: .ci/full older thorough
   wheels:
     runs-on: ubuntu-latest
     container:
@@ -45,7 +47,7 @@ jobs:
           name: wheels
           path: target/wheels
   publish:
-    needs: [tests, wheels]
+    needs: [nightly, tests, wheels]
     runs-on: ubuntu-latest
     permissions:
       contents: write

@@ -1,4 +1,5 @@
-# Tries the versions that users get and that Pillars does not pin. It keeps no cache, so no stamp can hide a failure.
+# Tries the versions that users get and that Pillars does not pin, and looks for security advisories about those that it
+# does pin. It keeps no cache, so no stamp can hide a failure.
 name: weekly
 
 on:
@@ -18,6 +19,8 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
       - run: .ci/run --fresh
       - if: ${{ !cancelled() }}
         run: sudo apt-get update && sudo apt-get install --yes poppler-utils fonts-liberation && .ci/full browser lectures
@@ -38,3 +41,18 @@ jobs:
       - name: The assumptions of docs/rustc.md
         if: ${{ !cancelled() }}
         run: cargo test --locked --no-fail-fast --test={sessions,generated,edited,outlines,prebuilt,labs}
+  advisories:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - name: Crates
+        run: |
+          cargo install cargo-audit --locked
+          git ls-files '*Cargo.lock' | xargs -n 1 cargo audit --file
+      - name: Python packages
+        if: ${{ !cancelled() }}
+        run: git ls-files '*requirements.txt' | xargs -n 1 pipx run pip-audit --no-deps --disable-pip --requirement
+      - name: npm packages
+        if: ${{ !cancelled() }}
+        run: git ls-files '*package-lock.json' | xargs -n 1 dirname | xargs -n 1 npm audit --package-lock-only --prefix

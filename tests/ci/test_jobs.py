@@ -1,13 +1,14 @@
 """The runner of the checks, with a small table in a repository of its own."""
 
 import os
+import re
 import shutil
 import subprocess
 import time
 
+import areas
 import psutil
 import pytest
-import stamps
 import table
 from job import ROOT
 
@@ -111,6 +112,12 @@ def test_an_edit_during_a_job_is_not_taken_for_tested(clone):
     assert started() == ALL
 
 
+def test_a_job_that_tests_nothing_is_named_and_can_be_made_to_fail(clone):
+    (clone / ".ci/jobs/table.py").write_text(TABLE.replace('"true"', '"exit 77"'))
+    assert "could test nothing on this machine, and their logs say why: lint" in said()
+    assert "These have failed: lint" in said("--no-skips", status=1)
+
+
 def test_an_empty_selection_fails():
     assert "has no job" in said("empty", status=1)
     assert "no job of these parts" in said("--job=renamed", status=1)
@@ -126,6 +133,54 @@ def test_the_real_table_names_only_what_exists():
 
     groups = {word for name in names for word in name.split()} | {*table.PARTS, *os.listdir(ROOT / "tests/clients")}
     assert {*table.NEEDS, *table.PREFIXES, *table.ALONE, *table.READS} <= groups
-    files = [str(it.relative_to(ROOT)) for folder in (".", "docs", "notebooks") for it in (ROOT / folder).iterdir()]
-    for pattern in {pattern for job in jobs for pattern in job.reads}:
-        assert any(stamps.matches(file, (pattern,)) for file in files), pattern
+
+    # The job of a chapter names its deck, its edits and its solutions even if it has none yet.
+    optional = re.compile(r"notebooks/(slides|broken)/\d|tests/notebooks/solutions/")
+    files = subprocess.check_output(["git", "ls-files", "-co", "--exclude-standard"], cwd=ROOT, text=True).splitlines()
+    patterns = {it for job in jobs for it in job.reads} | {it for each in areas.AREAS.values() for it in each}
+    for pattern in patterns - set(areas.AREAS):
+        assert optional.match(pattern) or any(areas.matches(file, (pattern,)) for file in files), pattern
+
+
+# For a file of each area: some jobs that would notice a fault in it, and some that need not run again.
+CHANGES = {
+    "src/kernel/engine/kinds.rs": (["sessions", "test_outputs 06-cap", "release 86bfbf12"], ["models", "public API"]),
+    "src/library/models/tools/lib.rs": (["models", "public API", "test_outputs 05-quorums"], ["test_chapter_data"]),
+    "src/library/pillars/prelude.rs": (["public API", "test_display", "sessions"], ["models"]),
+    "src/library/pillars/display/motion/loader.js": (["test_run_picture for browser"], ["generated", "models"]),
+    "src/cli/commands/check.rs": (["test_outputs 01-queueing", "daily"], ["models"]),
+    "wheel/pillars_kernel/lectures/deck.py": (["test_decks", "test_outputs 06-cap"], ["sessions", "mistakes 06-cap"]),
+    "notebooks/exercises/homework/upload.py": (["test_homework_lists"], ["generated", "test_outputs 05-quorums"]),
+    "notebooks/labs/1-key-value.ipynb": (["labs", "test_labs for grading"], ["test_outputs 05-quorums"]),
+    "notebooks/slides/06-cap.md": (
+        ["test_decks", "test_outputs 06-cap"],
+        ["sessions", "test_outputs 01-queueing", "test_solved for exercises 06-cap", "slow platforms for arm"],
+    ),
+    "notebooks/shared/register.rs": (["test_outputs 06-cap", "mistakes 06-cap"], ["test_outputs 01-queueing"]),
+    "notebooks/data/real/queue.csv": (["test_outputs 12b-real-systems"], ["test_outputs 00a-rust"]),
+    "docs/experiments.md": (["test_experiments", "test_book for other"], ["test_guide", "test_homework"]),
+    ".github/workflows/nightly.yml": (["test_jobs"], ["edited", "test_outputs 05-quorums", "models"]),
+    "tests/clients/grading/test_homework_lists.py": (["test_homework_upload", "markers"], ["test_labs for grading"]),
+    "tests/clients/support/programs.py": (["sessions", "models", "test_decks"], []),
+}
+
+
+@pytest.mark.parametrize("file", CHANGES)
+def test_a_change_is_owed_by_the_jobs_that_read_it(file):
+    assert (ROOT / file).exists()
+    owed = {job.name: areas.is_input(file, job.reads) for job in table.jobs(None)}
+    readers, others = CHANGES[file]
+    assert [name for name in [*readers, *others] if owed[name]] == readers
+
+
+def test_each_area_has_a_change_above():
+    assert {areas.area_of(file) for file in CHANGES} == {*areas.AREAS, None}
+
+
+def test_each_part_runs_in_a_workflow_before_a_release():
+    def parts(workflow):
+        text = (ROOT / f".github/workflows/{workflow}.yml").read_text()
+        return {word for it in re.findall(r"run: \.ci/full (.*)", text) for word in it.split() if word[0] != "-"}
+
+    nightly, by_name = table.SCRIPTS[".ci/full"]
+    assert (parts("nightly"), parts("release")) == (set(nightly), set(by_name))

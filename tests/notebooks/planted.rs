@@ -7,7 +7,7 @@ use crate::common::notebooks::{chapters, read_notebook};
 use crate::common::{pillars, scratch, shown};
 use crate::has_tag;
 use serde_json::Value;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 struct Mistake {
     algorithm: String,
@@ -73,16 +73,19 @@ fn every_algorithm_has_a_mistake_to_plant() {
     }
 }
 
+/// With `CHAPTER=06-cap`, only for the mistakes of that chapter.
 #[test]
 #[ignore = "mistakes: compiles every algorithm of the course"]
 fn a_claim_fails_for_each_planted_mistake() {
-    let (folder, out) = (scratch("planted"), scratch("planted-run"));
+    let wanted = std::env::var("CHAPTER").unwrap_or_default();
+    let is_wanted = |path: &PathBuf| wanted.is_empty() || path.file_stem().unwrap() == &*wanted;
+    let [folder, out] = ["planted", "planted-run"].map(|it| scratch(&format!("{it}-{wanted}")));
     for name in ["data", "shared"] {
         let original = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks").join(name);
         std::os::unix::fs::symlink(original, folder.join(name)).unwrap();
     }
     let mut names = vec![];
-    for path in chapters() {
+    for path in chapters().into_iter().filter(is_wanted) {
         for (number, mistake) in mistakes(&path).iter().enumerate() {
             let name = format!("{number}-{}", path.file_name().unwrap().display());
             let notebook = planted(read_notebook(&path), mistake);
@@ -90,7 +93,7 @@ fn a_claim_fails_for_each_planted_mistake() {
             names.push(name);
         }
     }
-    assert!(!names.is_empty());
+    assert!(!names.is_empty(), "the chapter `{wanted}` has no planted mistakes");
     let ran =
         pillars().args(["run", "--timeout", "300", "--output-dir"]).arg(&out).arg(&folder).output();
     let ran = ran.unwrap();

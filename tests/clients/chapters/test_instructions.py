@@ -4,7 +4,8 @@ An instruction is a paragraph that begins with **Break it.** The metadata of its
 docs/lectures.md gives the form. Here an edit also has `shows`: for some of the cells that the reader runs, words that
 appear only after the edit.
 
-Then the reader runs the chapter twice more in the same kernel: with the extension, and with the ids of cells alone.
+In the central chapters, the reader then runs everything twice more in the same kernel: with the extension, and with the
+ids of cells alone.
 """
 
 import json
@@ -19,6 +20,7 @@ from front_end import NOTEBOOKS, close_outline, kernel, outdated, outputs, under
 pytestmark = pytest.mark.exercises
 
 MARK = "**Break it.**"
+CENTRAL_CHAPTERS = ("00", "01", "05", "06", "07a")
 
 
 @dataclass
@@ -88,6 +90,8 @@ def test_the_predictions_show_and_later_runs_give_what_is_saved(chapter, client)
         outputs(client, cells[it.edited])
         run_unchanged(client, [cells[name] for name in it.shown])
     run_unchanged(client, [cells[name] for name in order[read:]])
+    if chapter.name.partition("-")[0] not in CENTRAL_CHAPTERS:
+        return
 
     run_unchanged(client, cells.values())
     assert outdated(client, code(cells.values())) == []

@@ -114,6 +114,7 @@ fn found(seeds: std::ops::RangeInclusive<u64>) -> Vec<(&'static str, usize, f64)
 }
 
 #[test]
+#[ignore = "models: fuzzes every planted mistake"]
 fn each_mistake_is_found() {
     for (name, count, _) in found(1..=1) {
         assert_eq!(count, 1, "{name}");

@@ -146,6 +146,7 @@ fn a_missing_answer_is_traced_to_lost_entries() {
 }
 
 #[test]
+#[ignore = "models: repeats a search with several numbers of threads"]
 fn the_report_does_not_depend_on_the_number_of_threads() {
     let reports = [1, 3].map(|threads| {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();

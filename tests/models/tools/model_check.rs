@@ -21,6 +21,7 @@ fn counts<S, A>(found: &Explored<S, A>) -> [usize; 3] {
 /// state counts as generated and as a level), of TwoPhase.tla's last comment (six resource
 /// managers) and of stateright's 2pc example (five).
 #[test]
+#[ignore = "models: explores large specifications"]
 fn specifications_have_their_published_numbers_of_states() {
     let found = ModelChecker::of(&TransactionCommit::new(3)).run();
     assert!(found.holds());

@@ -103,6 +103,7 @@ fn passes<O: Service>(system: &System<O>, left_out: Option<&str>) {
 }
 
 #[test]
+#[ignore = "models: fuzzes a mistake in each kind of call"]
 fn a_mistake_in_any_kind_of_call_is_found() {
     for flaw in [Ignores, Panics, AlwaysSucceeds, NeverSucceeds, KeepsLargest] {
         both(&cell(flaw));

@@ -23,6 +23,7 @@ impl Actor for Countdown {
 }
 
 #[test]
+#[ignore = "models: searches a large space for progress"]
 fn an_invariant_that_only_the_search_for_progress_sees_broken_is_reported() {
     let system = reliable(System::of(1, |_| Countdown { left: 2000 }))
         .invariant("the count is never 7", |nodes| nodes.of::<Countdown>().all(|it| it.left != 7))
