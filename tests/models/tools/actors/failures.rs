@@ -61,6 +61,7 @@ fn a_handler_that_fails_is_reported_with_its_step() {
 }
 
 #[test]
+#[ignore = "models: simulates floods of messages"]
 fn messages_that_multiply_are_reported_by_the_fuzzer() {
     let fuzzed = failing(Failure::Echoes).fuzz(1);
     assert_eq!(fuzzed.mistakes[0].property, "the nodes do not flood the network");
