@@ -237,6 +237,8 @@ fn difference(kept: &[Value], now: &[Value]) -> Option<String> {
                 are.join(", ")
             ));
         }
+        // A difference in the HTML can be told in words, and one in the bitmap only as a count of pixels.
+        were.sort_by_key(|mime| mime == "image/png");
         were.iter().find_map(|mime| {
             let what = in_form(mime, &kept[mime], &now[mime])?;
             Some(format!("{place}, {mime}: {what}"))
