@@ -28,7 +28,7 @@ HOME = ROOT / "target/complete"
 POLARS_WHEELS = 3
 
 # Courses keep their copies of these releases' chapters, whose boards and links to runs must work after an upgrade.
-EARLIER_WITH_BOARDS = ["c259563b"]
+EARLIER_WITH_BOARDS = ["c259563b", "86bfbf12"]
 
 
 def main() -> None:

@@ -14,7 +14,7 @@ from surface import Surface, breaks
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "target/api"
-PROMISED = ["b2494e70", "c259563b"]
+PROMISED = ["b2494e70", "c259563b", "86bfbf12"]
 
 # Only code that the engine generates calls these modules.
 INTERNAL = ("pillars::allocator", "pillars::cell", "pillars::harness", "pillars::runner")

@@ -70,7 +70,7 @@ class FromTheFirstVersion(User):
 
         type(self).env = self.without_rust
         self.pip_install(*RELEASE)
-        self.assertNotEqual(self.runs(self.pillars, "--version"), earlier)
+        self.assertNotEqual(self.runs(self.pillars, "--version"), earlier, "raise the version in Cargo.toml first")
         self.assertNotIn("problem", self.runs(self.pillars, "doctor"))
 
         with self.kernel() as client:
@@ -143,7 +143,31 @@ class FromTheFourthVersion(FromTheFirstVersion):
         pages = self.home / "site/notebooks"
         self.assertIn("Reveal.initialize", (pages / "05-quorums-2.slides.html").read_text())
         self.assertIn(">Break it here<", (pages / "05-quorums-2.html").read_text())
-        # The part `releases` follows the link in a browser.
+        # The part `older` follows the link in a browser.
         link = parse_qs((STORED / "link.txt").read_text().strip("#\n"))
         for name in link["board"] + link["code"]:
             self.assertIn(f"&quot;{name}&quot;", (pages / "05-quorums-2.html").read_text())
+
+
+class FromTheFifthVersion(FromTheFirstVersion):
+    """The first with decks in Markdown, and with live sessions that are copied as cells."""
+
+    EARLIER = "86bfbf12"
+
+    def test_notebooks_history_and_a_course_open(self) -> None:
+        super().test_notebooks_history_and_a_course_open()
+        self.pip_install(*RELEASE, "pillars-kernel[book]")
+        pillars = ["env", f"PATH={self.prefix}/bin:/usr/bin:/bin", "pillars"]
+
+        # The upgrade step records the new version, and changes neither the session's results nor the deck.
+        shutil.unpack_archive(STORED / "lecture.tar.xz", self.home / "lecture")
+        notebook, deck = self.home / "lecture/outage.ipynb", self.home / "lecture/slides/outage.md"
+        saved = (self.runs(*pillars, "text", notebook), deck.read_bytes())
+        self.runs(*pillars, "accept", notebook)
+        self.assertEqual((self.runs(*pillars, "text", notebook), deck.read_bytes()), saved)
+        self.runs(*pillars, "check", notebook)
+
+        self.runs(*pillars, "slides", notebook)
+        slides = notebook.with_suffix(".slides.html").read_text()
+        self.assertIn("Without consensus, 47 reads are stale", slides)
+        self.assertIn("data-film=", slides)

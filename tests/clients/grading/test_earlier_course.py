@@ -17,9 +17,8 @@ from test_homework_fairness import homework
 from test_homework_files import zipped
 from test_nbgrader import WALLED, Course
 
-pytestmark = pytest.mark.releases
 
-
+@pytest.mark.older
 class EarlierCourse(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
@@ -66,6 +65,7 @@ class EarlierCourse(unittest.TestCase):
         self.assertEqual([self.points(it, "consensus")[0] for it in ("solved", "idle")], [7, 0])
 
 
+@pytest.mark.older
 def test_a_stored_homework_course_is_graded(tmp_path):
     shutil.unpack_archive(ROOT / "tests/release/stored/homework.tar.xz", tmp_path)
     shutil.copytree(tmp_path / "solutions/ada", tmp_path / "submitted/ada")
@@ -79,6 +79,7 @@ def test_a_stored_homework_course_is_graded(tmp_path):
         assert ada.code_score == ada.max_code_score > bob.code_score == 0
 
 
+@pytest.mark.releases
 def test_a_course_whose_program_wrote_blanks_gets_a_safe_upload_and_keeps_its_markers(tmp_path):
     def earlier(*words):
         path = os.pathsep.join([os.path.dirname(sys.executable), os.environ["PATH"]])
@@ -125,6 +126,7 @@ def test_a_course_whose_program_wrote_blanks_gets_a_safe_upload_and_keeps_its_ma
     assert "do not import this upload.csv" in homework("grade", course, name, status=1)
 
 
+@pytest.mark.older
 def test_an_upgrade_is_previewed_and_keeps_tasks_marks_and_comments(tmp_path):
     def marks(folder=tmp_path):
         with Gradebook(f"sqlite:///{folder}/gradebook.db") as book:

@@ -1,6 +1,7 @@
-"""The decks, saved edits and links to runs of c259563b, in today's slides and book."""
+"""The decks, saved edits and links to runs of earlier releases, in today's slides and book."""
 
 import sys
+from pathlib import Path
 from urllib.parse import parse_qs
 
 import pytest
@@ -9,9 +10,8 @@ from programs import ROOT, files_of, passes
 from test_book import Reader
 from test_book_touch import Board
 
-pytestmark = pytest.mark.releases
-
 EARLIER = "c259563b"
+LATEST = "86bfbf12"
 LINK = (ROOT / "tests/release/stored/link.txt").read_text().strip()
 LIST_SLIDES = """import sys, nbformat
 from pillars_kernel.lectures.deck import Deck
@@ -24,16 +24,37 @@ for file in sys.argv[1:]:
         for it in slide.cells:
             print(repr(it.source), len(it.get("outputs", [])))
 """
+LIST_MARKDOWN_SLIDES = """import pathlib, sys, nbformat
+from pillars_kernel.lectures.deck import Deck
+from pillars_kernel.lectures.script import Beside
+for file in map(pathlib.Path, sys.argv[1:]):
+    notebook = nbformat.read(file, 4)
+    deck = Deck(notebook.cells, "name", Beside.of(file, notebook))
+    for slide in deck.slides if deck.has_file else []:
+        print(slide.title)
+        for it in slide.cells:
+            print(repr(it.source), len(it.get("outputs", [])))
+"""
 
 
-def test_each_deck_has_the_slides_that_it_had(tmp_path):
-    earlier = files_of(EARLIER, tmp_path)
-    command = [sys.executable, "-c", LIST_SLIDES, *sorted(earlier.glob("notebooks/*.ipynb"))]
+def assert_same_slides(earlier: Path, script: str) -> None:
+    command = [sys.executable, "-c", script, *sorted(earlier.glob("notebooks/*.ipynb"))]
     then, now = (passes(*command, cwd=version / "wheel").splitlines() for version in (earlier, ROOT))
     assert len(then) > 500
     assert now == then
 
 
+@pytest.mark.older
+def test_each_deck_has_the_slides_that_it_had(tmp_path):
+    assert_same_slides(files_of(EARLIER, tmp_path), LIST_SLIDES)
+
+
+@pytest.mark.releases
+def test_each_markdown_deck_has_the_slides_that_it_had(tmp_path: Path) -> None:
+    assert_same_slides(files_of(LATEST, tmp_path), LIST_MARKDOWN_SLIDES)
+
+
+@pytest.mark.older
 class ChapterOfThatVersion(Reader):
     # The address that a copy of a chapter gets.
     PAGE = "notebooks/05-quorums-2.html"
