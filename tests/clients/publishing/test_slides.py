@@ -130,6 +130,16 @@ class Lecture(Exporting):
         self.assertEqual(lines, [*filter(None, ALGORITHM), *["plumbing();"] * 3, "starter();"])
         self.assertTrue(all(slide.code[0].startswith(("fn ", "plumbing", "starter")) for slide in slides if slide.code))
 
+    def test_a_live_view_keeps_the_names_of_its_designs(self) -> None:
+        cell = next(it for it in nbformat.read(NOTEBOOKS / "06-cap.ipynb", 4).cells if it.id == "live-cap")
+        cell.metadata = {"pillars": {"slides": [{"title": "Two stores", "output": 2}]}}
+        page = self.shown(self.exported(new_notebook(cells=[cell]), "live.slides.html", "--to=slides"))
+        page.keyboard.press("Space")
+        names = page.locator(".present .design .title")
+        expect(names).to_have_text(["AP: a quorum of 1", "CP: a quorum of 3"])
+        for name in names.all():
+            expect(name).to_be_visible()
+
     def test_question_result_and_answer_follow_each_other(self) -> None:
         texts = [slide.text for slide in measured(self.shown(self.slides))]
         parts = ("The question?", "The outcome.", "The reason.")

@@ -10,7 +10,7 @@ const SMALLEST_FILM = 15 / 13;
 const FILM_STYLE = new CSSStyleSheet();
 FILM_STYLE.replaceSync(`
   :host { max-width: none; font-family: inherit }
-  .title, .details, .lanes:has(.track ~ .track) .tally, .lanes:has(.track ~ .track) ~ .note, .bar > :is(select, button:not(.play)) { display: none }
+  .picture > .title, .details, .lanes:has(.track ~ .track) .tally, .lanes:has(.track ~ .track) ~ .note, .bar > :is(select, button:not(.play)) { display: none }
   slot { display: none } /* the still, which print would show */
   .picture { display: grid !important; grid-template-columns: 170px minmax(0, 1fr); column-gap: 12px }
   .picture > :last-child { grid-column: span 2 }
