@@ -8,6 +8,7 @@ import nbformat
 from pillars_kernel.lectures.cells import stated
 from pillars_kernel.lectures.private import public_cells, public_slide
 from pillars_kernel.lectures.script import DECK
+from pillars_kernel.lectures.ties import updated
 
 from book import sources
 from book.contents import Page, loaded_files
@@ -16,6 +17,9 @@ from book.contents import Page, loaded_files
 def for_download(notebook: Any) -> Any:
     """The notebook without its outputs, and without the cells whose code the page leaves out."""
     hidden = {"remove-cell", "remove-input", "remove_cell", "remove_input"}
+    for cell in notebook.cells:
+        if cell.cell_type == "markdown":
+            cell.source = updated(cell.source, notebook.cells).source
     notebook.cells = [cell for cell in public_cells(notebook.cells) if not hidden & set(cell.metadata.get("tags", []))]
     notebook.metadata.pop(DECK, None)
     for cell in notebook.cells:

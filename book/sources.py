@@ -11,6 +11,7 @@ from typing import Any
 import jinja2
 import nbformat
 from pillars_kernel.lectures.private import public_cells
+from pillars_kernel.lectures.ties import with_numbers
 
 from book import ROOT, BookError
 from book.boards import is_placeholder
@@ -62,8 +63,12 @@ def read(file: Path) -> Any:
 
 def prepared(page: Page) -> tuple[Any, str]:
     """The notebook with an anchor for each cell and with the tags that folds.py reads, and its title in Markdown."""
+
+    def warn(sentence: str) -> None:
+        print(f"{page.source}: WARNING: {sentence}", file=sys.stderr)
+
     notebook = read(page.source)
-    notebook.cells = public_cells(notebook.cells, lambda it: print(f"{page.source}: WARNING: {it}", file=sys.stderr))
+    notebook.cells = public_cells(with_numbers(notebook.cells, warn), warn)
     first = next((cell.source for cell in notebook.cells if cell.cell_type == "markdown"), "")
     heading = re.match(r"\s*# +(.+)", first)
     title = heading[1] if heading else literal(page.source.stem)

@@ -15,14 +15,14 @@ use crate::notebook::compare::{
 use crate::notebook::document::Document;
 use crate::notebook::execution::{Manner, Outcome, execute};
 use crate::notebook::share::Share;
-use crate::notebook::{jupytext, slides};
+use crate::notebook::{jupytext, slides, ties};
 
 /// Run notebooks and save outputs that have changed
 ///
 /// Each change is shown, as by `pillars check`. A notebook in which a cell fails is not changed. If a
 /// notebook proposes edits, as in "Break it", their outputs are saved in the folder `broken` beside it.
 /// A cell stays as it is if only the player of an animation or a slider has changed.
-/// Slides that no longer agree with the notebook are named.
+/// Numbers in the text that are tied to the run are updated. Slides that no longer agree with the notebook are named.
 #[derive(Args)]
 pub struct Accept {
     /// Notebooks or folders; a folder means all notebooks in it and its subfolders
@@ -65,6 +65,7 @@ impl Accept {
                 told!("{name}: {players}{}", if renew_players { "" } else { RENEW_PLAYERS });
             }
             keep_unchanged(kept.cells(), now.cells_mut(), renew_players);
+            let has_numbers = ties::update(&mut now);
             if now.bytes()? == kept.bytes()? {
                 told!("{name}: unchanged");
             } else if !now.save(&now.path)? {
@@ -72,7 +73,7 @@ impl Accept {
             } else {
                 told!("{name}: saved");
             }
-            Ok(outcome)
+            Ok(if has_numbers { outcome } else { Outcome::Failed(None) })
         };
         match execute(again, self.manner, Share::default(), Rc::new(finish))? {
             ExitCode::SUCCESS => {

@@ -20,7 +20,7 @@ use crate::notebook::compare::{
 use crate::notebook::document::{Document, cell_name};
 use crate::notebook::execution::{Finish, Manner, Outcome, execute, notebooks};
 use crate::notebook::share::Share;
-use crate::notebook::{executed, jupytext, seeds, slides};
+use crate::notebook::{executed, jupytext, seeds, slides, ties};
 use crate::setup::progress::seconds;
 
 /// Run notebooks and compare the outputs with the saved ones
@@ -30,7 +30,8 @@ use crate::setup::progress::seconds;
 /// with sliders or menus is compared at every position. The versions of
 /// the compiler and of the library's crates are compared too. Outputs of cells with the tag `nbval-ignore-output` are not
 /// compared. `pillars check` never changes a notebook; `pillars accept` saves the new outputs. The exit status is 1 if
-/// something differs, a cell fails, or a slide is lost or outdated. A notebook in one of jupytext's text forms has no
+/// something differs, a cell fails, a slide is lost or outdated, or a number that is tied to the run is out of date.
+/// A notebook in one of jupytext's text forms has no
 /// outputs, and is only run.
 #[derive(Args)]
 pub struct Check {
@@ -87,7 +88,9 @@ impl Check {
                 told!("{name}: {players}{RENEW_PLAYERS}");
             }
             let of_slides = if outcome == Outcome::Fine { slides::check(kept) } else { vec![] };
-            let same = environment.is_none() && found_here.is_empty() && of_slides.is_empty();
+            let of_ties = if outcome == Outcome::Fine { ties::check(kept) } else { vec![] };
+            let is_in_step = of_slides.is_empty() && of_ties.is_empty();
+            let same = environment.is_none() && found_here.is_empty() && is_in_step;
             let differs = outcome == Outcome::Fine && !same;
             let outcome = if differs { Outcome::Failed(None) } else { outcome };
             if outcome == Outcome::Fine && !runs {
@@ -101,9 +104,11 @@ impl Check {
                 );
             }
             let mut suite = suite(&now, environment, &found_here, outcome, took);
-            if !of_slides.is_empty() {
-                let status = failed(NonSuccessKind::Failure, &of_slides.join("\n"));
-                suite.add_test_case(TestCase::new("slides", status));
+            for (part, failures) in [("slides", of_slides), ("tied numbers", of_ties)] {
+                if !failures.is_empty() {
+                    let status = failed(NonSuccessKind::Failure, &failures.join("\n"));
+                    suite.add_test_case(TestCase::new(part, status));
+                }
             }
             found.borrow_mut().add_test_suite(suite);
             Ok(outcome)

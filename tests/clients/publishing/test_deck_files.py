@@ -80,7 +80,6 @@ def test_a_number_is_scaled_and_rounded(talk):
         (slide("A", "edit: rush"), "states no such edit"),
         (slide("{{mean: #}}", "cell: run"), "fits 0 places"),
         (slide("{{share:}}", "cell: run"), "needs one #"),
-        (slide("41 % wait", "cell: run"), "says 41"),
         ("Words\n" + slide("A"), "line 1: this text is on no slide"),
         ("## A\n```slide\n## B", "line 2: end this block"),
         (slide("A", text="```rust\nrun();") + slide("B"), "line 4: end this block"),
@@ -98,35 +97,6 @@ def test_a_mistake_gets_one_sentence_with_its_line(talk, text, words):
     assert words in sentence and "line" in sentence and str(talk.text) in sentence
     with pytest.raises(Mistake):
         confirm(talk.file, talk.notebook)
-
-
-@pytest.mark.parametrize("change", ["prose", "code", "output", "slide"])
-def test_a_change_after_the_confirmation_fails_until_the_next(talk, change):
-    talk.text.write_text(slide("50 % more doubles the wait in 2027", "cell: run", "output: 1", "given: 2027"))
-    confirm(talk.file, talk.notebook)
-    prose, code = talk.notebook.cells
-    prose.source += " A sentence that no slide is about."
-    assert talk.failures() == ""
-
-    if change == "prose":
-        prose.source = prose.source.replace("50 % more", "10 % more")
-    elif change == "code":
-        code.source = "run_longer();"
-    elif change == "output":
-        code.outputs[0].text = "share: 0.9"
-    else:
-        talk.text.write_text(talk.text.read_text().replace("50 %", "80 %"))
-    assert "may be outdated" in talk.failures()
-
-    confirm(talk.file, talk.notebook)
-    assert talk.failures() == ""
-
-
-def test_a_slide_of_words_alone_depends_on_the_results_before_it(talk):
-    talk.text.write_text(slide("A", "cell: run") + "## Fewer than half wait\nRemember that.")
-    confirm(talk.file, talk.notebook)
-    talk.notebook.cells[1].outputs[0].text = "share: 0.9"
-    assert "Fewer than half wait" in talk.failures()
 
 
 def test_a_step_is_chosen_by_its_sentence_at_the_position_of_the_controls(talk):

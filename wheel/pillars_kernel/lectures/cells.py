@@ -3,6 +3,8 @@
 import re
 from typing import Any
 
+from .mistake import Mistake
+
 FENCE = re.compile(r"\s*(`{3,}|~{3,})(?!.*`)")
 HEADING = re.compile(r"(#{1,6}) +(.*)")
 FOLD = re.compile(r"<details[^>]*>\s*(?:<summary[^>]*>(.*?)</summary>)?(.*)</details>", re.DOTALL)
@@ -50,6 +52,12 @@ def headings(cell: Any) -> list[tuple[int, str]]:
     return [(len(heading[1]), heading[2]) for heading in found if heading]
 
 
+def cell_named(name: str, cells: list[Any], key: str) -> Any:
+    if found := [cell for cell in cells if cell.get("id") == name]:
+        return found[0]
+    raise Mistake(f'no cell has the id "{name}"; correct "{key}"')
+
+
 def has_tag(cell: Any, *tags: str) -> bool:
     return any(tag in cell.metadata.get("tags", []) for tag in tags)
 
@@ -67,6 +75,10 @@ def stated(cell: Any, what: str) -> list[Any]:
 
 def plain(output: Any) -> str:
     return str(output.get("data", {}).get("text/plain", output.get("text", "")))
+
+
+def printed_by(cell: Any) -> str:
+    return "\n".join(map(plain, cell.get("outputs", [])))
 
 
 def is_board(output: Any) -> bool:

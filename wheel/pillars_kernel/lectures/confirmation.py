@@ -1,10 +1,11 @@
-"""No program can tell whether "doubles" is still true. So a deck ends with a hash of each thing that its author saw."""
+"""No program can tell whether "doubles" is still true. So a deck ends with a hash of each thing that it shows."""
 
 import hashlib
 import re
 import textwrap
 
 COMMENT = re.compile(r"(?s)<!--\s*Confirmed by `pillars[^:]*:(.*?)-->\s*")
+HEADING = "Confirmed by `pillars slides --confirm`, for what the slides show:"
 
 
 def fingerprint(name: str, content: str) -> str:
@@ -19,6 +20,12 @@ def confirmed(text: str) -> set[str] | None:
     return set(comment[1].split()) if comment else None
 
 
+def is_earlier(text: str) -> bool:
+    """Whether the confirmation is of the earlier kind, which recorded whole cells."""
+    comment = COMMENT.search(text)
+    return comment is not None and HEADING not in " ".join(comment[0].split())
+
+
 def with_confirmation(text: str, fingerprints: list[str]) -> str:
     lines = textwrap.fill(" ".join(dict.fromkeys(fingerprints)), 120)
-    return f"{COMMENT.sub('', text).rstrip()}\n\n<!-- Confirmed by `pillars slides --confirm`:\n{lines}\n-->\n"
+    return f"{COMMENT.sub('', text).rstrip()}\n\n<!-- {HEADING}\n{lines}\n-->\n"

@@ -11,6 +11,7 @@ from .cells import headings, is_folded, sections, slide_type, stated
 from .private import is_private, separated
 from .script import Beside, Script, Written
 from .slide import Slide, as_note, text_cell, typed, whole
+from .ties import with_numbers
 from .titles import label_of, title_of
 
 
@@ -18,7 +19,7 @@ class Deck:
     def __init__(self, cells: list[Any], name: str, beside: Beside | None = None, has_secrets: bool = False) -> None:
         """With `has_secrets`, the speaker gets the private notes too."""
         self.warnings: list[str] = []
-        cells = separated(cells, self.warnings.append)
+        cells = separated(with_numbers(cells, self.warnings.append), self.warnings.append)
         self.script = Script(cells, beside or Beside())
         self.warnings += [*self.script.mistakes, *self.script.outdated, *self.script.remarks]
         self.has_file = self.script.beside.deck is not None

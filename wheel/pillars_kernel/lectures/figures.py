@@ -41,6 +41,13 @@ def text_of(page: str) -> str:
     return " ".join(html.unescape(re.sub("<[^>]*>", " ", page)).split())
 
 
+def drawing_of(page: str) -> str:
+    """What a figure shows, without the code of its player: its words, its pictures and its recorded runs."""
+    page = re.sub(r'(?s)<(script|style)\b.*?</\1>|<p class="pillars-still".*?</p>', "", page)
+    pictures = re.findall(r'(?s)\s(?:src|data-film)="[^"\x01]+"|<svg\b.*?</svg>', page)
+    return " ".join([text_of(page), *pictures])
+
+
 def film_in(page: str) -> Any:
     if packed := re.search(r'data-film="([\w+/=]+)"', page):
         return unpacked(packed[1])

@@ -21,6 +21,7 @@ from .cells import (
 from .places import Incomplete
 from .private import public_cells
 from .slide import text_cell
+from .ties import with_numbers
 
 # The bold words with which a problem begins.
 LABEL = re.compile(r"\*\*(.+?)\*\*")
@@ -34,7 +35,7 @@ class Handout(Preprocessor):
         if self.solutions not in ("end", "omit"):
             raise Incomplete(f"--Handout.solutions cannot be `{self.solutions}`: write `end` or `omit`")
         appendix = Appendix()
-        public = public_cells(notebook.cells, self.log.warning)
+        public = public_cells(with_numbers(notebook.cells, self.log.warning), self.log.warning)
         cells = [rest for cell in for_paper(public) for rest in appendix.take_from(cell)]
         if appendix.hints:
             cells += [text_cell("## Hints"), *appendix.hints]

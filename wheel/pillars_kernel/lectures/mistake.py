@@ -1,5 +1,5 @@
-"""The error of a written slide."""
+"""The error of a written slide, or of a number that is tied to the run."""
 
 
 class Mistake(Exception):
-    """What is wrong with a slide, and how to mend it."""
+    """What is wrong with a slide or a tie, and how to mend it."""

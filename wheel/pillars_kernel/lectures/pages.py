@@ -15,6 +15,7 @@ from .deck import Deck
 from .places import required_node_modules
 from .private import public_cells
 from .script import Beside
+from .ties import with_numbers
 
 # Outputs that need a kernel or scripts from the network. A slider's figure is there without them.
 LIVE = ("application/vnd.jupyter.widget-view+json", "application/javascript")
@@ -63,7 +64,7 @@ class Page(Preprocessor):
         return notebook, resources
 
     def shown(self, cells: list[Any]) -> list[Any]:
-        return public_cells(cells, self.log.warning)
+        return public_cells(with_numbers(cells, self.log.warning), self.log.warning)
 
 
 class Stills(Page):

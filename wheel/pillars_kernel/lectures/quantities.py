@@ -1,4 +1,4 @@
-"""The numbers on a slide: those that it takes from the run, and those that are typed."""
+"""The numbers that a slide or the prose takes from the run, and those that are typed on a slide."""
 
 import re
 from collections.abc import Callable
@@ -14,23 +14,32 @@ OPTION = r"\s*;\s*(in [\w-]+|percent|round -?\d)\s*"
 PLACEHOLDER = re.compile(rf"\{{\{{([^{{}}#]*)#(?!\?\}})([^{{}}#]*?)((?:{OPTION})*)\}}\}}")
 
 
-def filled(text: str, printed: Callable[[str | None], str]) -> str:
-    """Replaces `{{mean wait: #}}` by the number that stands so in the outputs. `*` passes over a number.
+def options_of(placeholder: re.Match[str]) -> dict[str, str]:
+    return dict(option.partition(" ")[::2] for option in re.findall(OPTION, placeholder[3]))
 
-    `printed` gives the outputs of the cell with an id, or without an id those of the slide's own cell."""
+
+def places_of(placeholder: re.Match[str], printed: str) -> list[str]:
+    """The numbers that stand in a text where `{{mean wait: #}}` has its `#`. `*` passes over a number."""
 
     def pattern(words: str) -> str:
         return MEASURED.join(r"\s+".join(map(re.escape, re.split(r"\s+", part))) for part in words.split("*"))
 
-    def number(placeholder: re.Match[str]) -> str:
-        options = dict(option.partition(" ")[::2] for option in re.findall(OPTION, placeholder[3]))
-        # A match does not begin inside a number.
-        wanted = rf"(?!(?<=[\d.])\d){pattern(placeholder[1])}({MEASURED}){pattern(placeholder[2])}"
-        found = re.findall(wanted, printed(options.get("in")))
-        if len(found) != 1:
-            raise Mistake(f"{placeholder[0]} fits {len(found)} places in the outputs; make it fit one")
-        return converted(found[0], options)
+    # A match does not begin inside a number.
+    return re.findall(rf"(?!(?<=[\d.])\d){pattern(placeholder[1])}({MEASURED}){pattern(placeholder[2])}", printed)
 
+
+def number_for(placeholder: re.Match[str], printed: str) -> str:
+    found = places_of(placeholder, printed)
+    if len(found) != 1:
+        raise Mistake(f"{placeholder[0]} fits {len(found)} places in the outputs; make it fit one")
+    try:
+        return converted(found[0], options_of(placeholder))
+    except ArithmeticError:
+        raise Mistake(f"{placeholder[0]} finds a number that is too large to convert; remove its options") from None
+
+
+def filled(text: str, number: Callable[[re.Match[str]], str]) -> str:
+    """Replaces each placeholder on a slide by its number."""
     # A line does not end between a number and its per cent sign.
     return re.sub(r"(?<=\d) %", "\u00a0%", PLACEHOLDER.sub(number, text))
 
@@ -50,10 +59,24 @@ def converted(number: str, options: dict[str, str]) -> str:
     if not {"percent", "round"} & options.keys():
         return number
     value = Decimal(number.replace(",", "").replace("−", "-")).scaleb(2 if "percent" in options else 0)
-    if "round" in options:
+    if "round" not in options:
+        return f"{value:,f}"
+
+    value = rounded(value, int(options["round"]), "percent" in options)
+    # Nobody can count more zeros than `round 9` gives.
+    return f"{value:e}" if value and value.adjusted() < -9 else f"{value:,f}"
+
+
+def rounded(value: Decimal, places: int, is_percent: bool) -> Decimal:
+    """Keeps further places where rounding would turn "hardly ever" into "never", or "nearly always" into "always"."""
+    # Without `percent`, a share may have been printed either as 0.99996 or as 99.996.
+    limits = [0, 100] if is_percent else [0, *(whole for whole in (1, 100) if value < whole)]
+    while True:
         # The precision is enough for any `f64`.
-        value = value.quantize(Decimal(1).scaleb(-int(options["round"])), ROUND_HALF_UP, Context(prec=400))
-    return f"{value:,f}"
+        result = value.quantize(Decimal(1).scaleb(-places), ROUND_HALF_UP, Context(prec=400))
+        if result == value or result not in limits:
+            return result
+        places += 1
 
 
 def numbers_in(text: str) -> set[float]:
@@ -61,13 +84,10 @@ def numbers_in(text: str) -> set[float]:
     return {float(number.replace(",", "")) for number in re.findall(rf"(?<![\w.#]){NUMBER}", digits)}
 
 
-def grounds(entry: dict[str, Any], cells: list[Any]) -> dict[float, list[str]]:
-    """For each number that is typed on a slide, the sentences and the lines of code of these cells that have it."""
+def without_source(entry: dict[str, Any], cells: list[Any]) -> list[float]:
+    """The numbers that are typed on a slide, but stand neither in the text nor in the code of these cells."""
     text = re.sub(r"(?m)^ *\d+\. |\]\([^)]*\)", "", entry.get("text", ""))  # not a list's numbers, nor a link's
     typed = numbers_in(f"{entry['title']}\n{text}") - numbers_in(entry.get("given", ""))
-    found: dict[float, list[str]] = {number: [] for number in sorted(typed)}
     for cell in cells if typed else []:
-        for sentence in re.split(r"\n|(?<=[.?!]) ", cell.source):
-            for number in numbers_in(sentence) & typed:
-                found[number].append(sentence.strip())
-    return found
+        typed -= numbers_in(cell.source)
+    return sorted(typed)

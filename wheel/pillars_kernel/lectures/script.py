@@ -7,14 +7,16 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from .cells import sections, slide_type, stated
-from .confirmation import confirmed, fingerprint
+from .cells import cell_named, sections, slide_type, stated
+from .confirmation import confirmed, is_earlier
 from .edits import saved
 from .mistake import Mistake
 from .private import public_cells, public_slide
-from .quantities import grounds
+from .quantities import without_source
 from .text import Entry, entries_in
-from .written import Content, cell_named, written
+from .ties import with_numbers
+from .watched import earlier_fingerprints, fingerprints
+from .written import Content, written
 
 # In a notebook's metadata: the name of its deck, which a copy with another name or in another folder keeps.
 DECK = "pillars_slides"
@@ -80,11 +82,12 @@ class Script:
         self.outdated: list[str] = []
         self.remarks: list[str] = []
 
-        self.cells = public_cells(cells, self.remarks.append)
+        self.cells = public_cells(with_numbers(cells), self.remarks.append)
         self.beside = beside
         self.sections = {id(cell): section for section in sections(self.cells) for cell in section}
         self.slides: list[Written] = []
         self.confirmed: set[str] | None = None
+        self.has_earlier_confirmation = False
         self.fingerprints: list[str] = []
 
         if beside.stranger:
@@ -110,7 +113,7 @@ class Script:
         if not entries or not shown:
             raise Mistake(f"{file} gives no slide: begin each with `## A statement`, and do not skip all cells")
 
-        self.confirmed = confirmed(text)
+        self.confirmed, self.has_earlier_confirmation = confirmed(text), is_earlier(text)
         if self.confirmed is None:
             self.remarks.append(f"{file} is not confirmed, so its words can drift: run {CONFIRM}")
         for entry in entries:
@@ -135,24 +138,27 @@ class Script:
         slide = Written(entry, carrier, content)
         self.slides.append(slide)
         self.mistakes += [f"{entry.place} is wrong: {mistake}" for mistake in content.mistakes]
-        self.compare(slide)
+        self.check_typed_numbers(slide)
+        if entry.line:
+            self.compare(slide)
+
+    def check_typed_numbers(self, slide: Written) -> None:
+        """A number without a source is only a remark, because it may be a date or a room."""
+        entry, cells = slide.entry, [*self.sections[id(slide.carrier)], slide.content.source]
+        if numbers := ", ".join(f"{number:.15g}" for number in without_source(entry.keys, cells)):
+            self.remarks.append(
+                f"{entry.place} says {numbers}, but its section of the notebook does not; "
+                f'take a result from the outputs, and list any other number under "given"'
+            )
 
     def compare(self, slide: Written) -> None:
-        """Compares what is typed on the slide with the notebook."""
-        entry, carrier, seen = slide.entry, slide.carrier, dict(slide.content.seen)
-        for number, sentences in grounds(entry.keys, [*self.sections[id(carrier)], slide.content.source]).items():
-            seen[f"the source of its number {number:g}"] = " ".join(sentences)
-            if not sentences:
-                # Metadata has always been free to have such numbers.
-                (self.mistakes if entry.line else self.remarks).append(
-                    f"{entry.place} says {number:g}, but its section of the notebook does not; "
-                    f'take it from the outputs, make them agree, or list it under "given"'
-                )
-        if not entry.line:
-            return
-
-        prints = {name: fingerprint(f"{carrier.get('id')} {name}", content) for name, content in seen.items()}
+        """Compares what the slide shows with what its author has confirmed."""
+        entry = slide.entry
+        prints = fingerprints(slide.content, entry.keys)
         self.fingerprints += prints.values()
+        if self.has_earlier_confirmation:
+            prints = earlier_fingerprints(slide.content, slide.carrier)
+
         if self.confirmed is not None and (new := [name for name, it in prints.items() if it not in self.confirmed]):
             self.outdated.append(
                 f"{entry.place}, “{slide.content.title}”, may be outdated: {new[0]} is new or has changed; "

@@ -9,11 +9,11 @@ from dataclasses import dataclass, field
 from itertools import dropwhile
 from typing import Any
 
-from .cells import has_tag, is_folded, paragraphs, plain, results, stated
+from .cells import cell_named, is_folded, paragraphs, plain, results, stated
 from .edits import record_of
-from .figures import film_in, page_at, text_of
+from .figures import drawing_of, film_in, page_at, text_of
 from .mistake import Mistake
-from .quantities import filled, refuse_unfilled
+from .quantities import filled, number_for, options_of, refuse_unfilled
 from .steps import chosen
 
 # Each key, with an example that gives its type.
@@ -36,6 +36,14 @@ LINES_AROUND_EDIT = 5
 
 
 @dataclass
+class TakenNumber:
+    placeholder: str
+    number: str
+    # The cell that prints it.
+    cell: Any
+
+
+@dataclass
 class Content:
     # The cell from which it is taken.
     source: Any
@@ -46,8 +54,15 @@ class Content:
     is_whole_cell: bool = False
     # What only the browser can do: see `View` in view.js.
     view: dict[str, Any] = field(default_factory=dict)
-    # What the slide's words are about, each under a name for messages.
-    seen: dict[str, str] = field(default_factory=dict)
+
+    # The rest is for watched.py. A description gives only the ends of a curve, so the drawing is needed too.
+    description: str = ""
+    drawing: str = ""
+    # The lines of the edit, with their signs.
+    edit: str = ""
+    quotes: list[str] = field(default_factory=list)
+    choices: list[str] = field(default_factory=list)
+    numbers: list[TakenNumber] = field(default_factory=list)
     # The slide is shown with these, and the browser says what its figure lacks.
     mistakes: list[str] = field(default_factory=list)
 
@@ -66,17 +81,10 @@ def check_form(entry: Any) -> None:
         raise Mistake('"crop" needs two rising percentages; write it like [0, 50]')
 
 
-def cell_named(name: str, cells: list[Any], key: str) -> Any:
-    if found := [cell for cell in cells if cell.get("id") == name]:
-        return found[0]
-    raise Mistake(f'no cell has the id "{name}"; correct "{key}"')
-
-
 def written(entry: Any, carrier: Any, cells: list[Any], records: list[Any], is_in_file: bool) -> Content:
     check_form(entry)
     source = cell_named(entry["cell"], cells, "cell") if "cell" in entry else carrier
     content = Content(source, view={key: entry[key] for key in ("step", "set", "crop") if key in entry})
-    content.seen = {f'the cell "{cell.get("id")}"': cell.source for cell in (carrier, source)}
     edit = edit_named(entry["edit"], cells) if "edit" in entry else None
 
     bounds = entry.get("lines", [])[:2]
@@ -103,20 +111,24 @@ def written(entry: Any, carrier: Any, cells: list[Any], records: list[Any], is_i
         raise Mistake('its cell has neither open code nor a result; run the notebook, or correct "cell"')
     described = show_view(content, results(source) if content.is_whole_cell else content.outputs)
 
-    def printed(name: str | None) -> str:
-        if name is None and is_in_file and "set" in entry:
-            return described
-        return "\n".join(map(plain, outputs_of(cell_named(name, cells, "in") if name else source)))
+    def number(placeholder: re.Match[str]) -> str:
+        name = options_of(placeholder).get("in")
+        cell = cell_named(name, cells, "in") if name else source
+        is_at_position = not name and is_in_file and "set" in entry
+        found = number_for(placeholder, described if is_at_position else "\n".join(map(plain, outputs_of(cell))))
+        content.numbers.append(TakenNumber(placeholder[0], found, cell))
+        return found
 
-    content.title = filled(entry["title"], printed)
+    content.title = filled(entry["title"], number)
     if is_in_file:
         refuse_unfilled(f"{entry['title']}\n{entry.get('text', '')}")
-    content.texts = [quoted(beginning, source) for beginning in entry.get("quote", [])]
-    content.texts += [filled(entry["text"], printed)] if "text" in entry else []
+    content.quotes = [quoted(beginning, source) for beginning in entry.get("quote", [])]
+    own_text = [filled(entry["text"], number)] if "text" in entry else []
     if entry.get("choices"):
-        if not (offered := choices(carrier) or choices(source)):
+        content.choices = choices(carrier) or choices(source)
+        if not content.choices:
             raise Mistake('the cell has no question with choices; remove "choices"')
-        content.texts += offered
+    content.texts = [*content.quotes, *own_text, *content.choices]
     return content
 
 
@@ -127,6 +139,7 @@ def show_view(content: Content, outputs: list[Any]) -> str:
     pages = "".join(output.get("data", {}).get("text/html", "") for output in outputs)
     try:
         page = page_at(pages, positions)
+        content.drawing = " ".join([drawing_of(page), *map(without_page, outputs)]).strip()
         if positions:
             described = text_of(page)
             # At these positions a moving picture has no description, so its film stands for it.
@@ -141,11 +154,15 @@ def show_view(content: Content, outputs: list[Any]) -> str:
             raise
         content.mistakes.append(str(mistake))
 
-    # A slide may speak of results without showing them.
-    seen = described + run + sentence if outputs else "\n".join(map(plain, results(content.source)))
-    if seen and not has_tag(content.source, "nbval-ignore-output"):
-        content.seen[f'the output of the cell "{content.source.get("id")}"'] = seen
+    content.description = described + run + sentence
     return described
+
+
+def without_page(output: Any) -> str:
+    """The pictures, formulas and diagrams of an output that has no HTML."""
+    data = output.get("data", {})
+    kinds = [] if "text/html" in data else sorted(kind for kind in data if kind.startswith(("image/", "text/")))
+    return " ".join("".join(data[kind]) for kind in kinds)
 
 
 def edit_named(name: str, cells: list[Any]) -> Any:
@@ -184,7 +201,7 @@ def show_edit(content: Content, edit: Any, code: str, bounds: list[str]) -> None
     content.code = textwrap.dedent("\n".join(line[2:] for line in lines))
     content.view["deleted"] = [at for at, line in enumerate(lines) if line[0] == "-"]
     content.view["marks"] = [at for at, line in enumerate(lines) if line[0] == "+"]
-    content.seen["its edit"] = "\n".join(lines)
+    content.edit = "\n".join(lines)
 
 
 def choices(cell: Any) -> list[str]:

@@ -1,0 +1,74 @@
+//! Keeps the numbers in a notebook's prose up to date with its outputs.
+//!
+//! `wheel/pillars_kernel/lectures/ties.py` describes a tie, and finds its number as it does for a slide.
+
+use anyhow::Result;
+use serde_json::Value;
+
+use crate::notebook::document::{Document, cell_name};
+use crate::notebook::{jupytext, lectures};
+
+/// The index of a Markdown cell; its text with the numbers of the run; a sentence for each number that has
+/// changed; and a sentence for each tie that gives no number.
+type Prose = (usize, String, Vec<String>, Vec<String>);
+
+/// Tells which tied numbers disagree with the saved outputs, and returns these sentences, which fail the check.
+pub fn check(notebook: &Document) -> Vec<String> {
+    let mut failures = Vec::new();
+    match prose_of(notebook) {
+        Ok(texts) => {
+            for (index, _, changes, mistakes) in texts {
+                let cell = cell_name(index, &notebook.cells()[index]);
+                let changes = changes.iter().map(|it| format!("{it}; run `pillars accept`"));
+                failures.extend(changes.chain(mistakes).map(|it| format!("{cell}: {it}")));
+            }
+        }
+        Err(error) => failures.push(format!("cannot check the numbers in its text: {error}")),
+    }
+
+    for sentence in &failures {
+        told!("{}: {sentence}", notebook.path.display());
+    }
+    failures
+}
+
+/// Writes the numbers of the outputs into the prose, and tells each change. Returns false if Python could not do that.
+///
+/// A tie that has lost its source is only named, like a lost slide, and fails the next check.
+pub fn update(notebook: &mut Document) -> bool {
+    let name = notebook.path.display().to_string();
+    let texts = match prose_of(notebook) {
+        Ok(texts) => texts,
+        Err(error) => {
+            told!("{name}: cannot update the numbers in its text: {error}");
+            return false;
+        }
+    };
+
+    for (index, source, changes, mistakes) in texts {
+        let cell = &mut notebook.cells_mut()[index];
+        cell["source"] = source.into();
+        for sentence in changes.iter().chain(&mistakes) {
+            told!("{name}: {}: {sentence}", cell_name(index, cell));
+        }
+    }
+    true
+}
+
+fn prose_of(notebook: &Document) -> Result<Vec<Prose>> {
+    // A notebook in one of jupytext's text forms has no outputs, and one without ties needs no Python.
+    if jupytext::is_text(&notebook.path) || !notebook.cells().iter().any(may_have_tie) {
+        return Ok(vec![]);
+    }
+    lectures::ask("prose", &[], &serde_json::to_vec(notebook.cells())?)
+}
+
+fn may_have_tie(cell: &Value) -> bool {
+    let text = cell["source"].as_str().unwrap_or_default();
+    let is_placeholder = |after_braces: &str| {
+        let words = after_braces.trim_start_matches('{').split_once("}}");
+        words.is_some_and(|(words, _)| words.contains('#'))
+    };
+    cell["cell_type"] == "markdown"
+        && (text.contains("data-tie") || text.split("{{").skip(1).any(is_placeholder))
+}

@@ -1,0 +1,13 @@
+"""For src/cli/notebook/ties.rs: reads cells as JSON, and prints their prose with the numbers of the run."""
+
+import json
+import sys
+from dataclasses import astuple
+
+from .check import Node
+from .ties import updated
+
+if __name__ == "__main__":
+    cells = json.loads(sys.stdin.buffer.read(), object_hook=Node)
+    texts = {index: cell.source for index, cell in enumerate(cells) if cell.cell_type == "markdown"}
+    print(json.dumps([(index, *astuple(updated(text, cells))) for index, text in texts.items()]))
