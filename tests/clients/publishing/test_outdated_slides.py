@@ -119,6 +119,13 @@ def test_two_outputs_that_change_places_outdate_their_slides(talk: Talk) -> None
     assert outdated(talk) == {"first", "second"}
 
 
+def test_a_whole_cell_that_loses_its_results_is_outdated(talk: Talk) -> None:
+    talk.text.write_text(SLIDES["whole"])
+    confirm(talk.file, talk.notebook)
+    talk.notebook.cells[1].outputs.clear()
+    assert outdated(talk) == {"whole"}
+
+
 def test_outputs_that_vary_are_not_watched(talk: Talk) -> None:
     talk.notebook.cells[1].metadata["tags"] = ["nbval-ignore-output"]
     confirm(talk.file, talk.notebook)

@@ -21,8 +21,8 @@ def fingerprints(content: Content, keys: dict[str, Any]) -> dict[str, str]:
         "the list of choices": "\n".join(content.choices),
     }
 
-    # With its place, an output does not pass for the one that another slide has confirmed.
-    if (content.description or content.drawing) and not has_tag(source, VARIES):
+    if shows_outputs(content) and not has_tag(source, VARIES):
+        # With its place, an output does not pass for the one that another slide has confirmed.
         place = [keys.get("output"), keys.get("edit"), sorted(keys.get("set", {}).items())]
         parts[f"the output of {cell}"] = f"{place} {content.description} {content.drawing}"
     for taken in content.numbers:
@@ -39,11 +39,16 @@ def earlier_fingerprints(content: Content, carrier: Any) -> dict[str, str]:
     if shows_whole_text(content) or content.quotes or (content.code and not content.edit):
         parts[cell] = source.source
 
-    shows_outputs = content.is_whole_cell or content.outputs
-    if not has_tag(source, VARIES) and (shows_outputs or any(taken.cell is source for taken in content.numbers)):
+    has_own_number = any(taken.cell is source for taken in content.numbers)
+    if (shows_outputs(content) or has_own_number) and not has_tag(source, VARIES):
         printed = "\n".join(map(plain, results(source)))
-        parts[f"the output of {cell}"] = content.description if shows_outputs else printed
+        parts[f"the output of {cell}"] = content.description if shows_outputs(content) else printed
     return {name: fingerprint(f"{carrier.get('id')} {name}", text) for name, text in parts.items() if text}
+
+
+def shows_outputs(content: Content) -> bool:
+    """A whole cell of code counts even without results, because their loss is a change too."""
+    return bool(content.outputs) or (content.is_whole_cell and content.source.cell_type == "code")
 
 
 def shows_whole_text(content: Content) -> bool:
