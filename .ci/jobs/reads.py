@@ -66,6 +66,7 @@ READS: dict[str, Reads] = {
     ),
     **dict.fromkeys(["test_builds", "test_edits", "test_faults", "test_soak"], (*OUTPUTS, *SHARED)),
     **dict.fromkeys(["test_boards", "test_settings"], (*OUTPUTS, "notebooks/[0-9]*", *SHARED)),
+    "test_played": OUTPUTS,
     "test_doubts": (*OUTPUTS, "docs/estimates.md"),
     "test_experiments": (*OUTPUTS, "docs/experiments.md"),
     "test_first_start": (*OUTPUTS, "notebooks/0[01]-*", *SHARED),
