@@ -79,6 +79,7 @@ READS: dict[str, Reads] = {
         ["test_deck_files", "test_deck_sizes", "test_decks", "test_handout", "test_private_notes", "test_slides"],
         LECTURES,
     ),
+    **dict.fromkeys(["test_outdated_slides", "test_ties"], LECTURES),
     **dict.fromkeys(["test_book", "test_book_touch", "test_lecturer", "test_tools", "test_wheel"], PRODUCT),
     "test_stored": (*OUTPUTS, "publishing", "chapters", "guides", "tests/release/stored/*"),
     # tests/clients/systems

@@ -216,13 +216,13 @@ def test_without_python_nothing_passes_unchecked(tmp_path: Path) -> None:
     # A folder without programs is the whole PATH, so the compiler has to be named.
     rust = subprocess.check_output([os.environ.get("RUSTC", "rustc"), "--print", "sysroot"], text=True).strip()
 
-    for text, metadata, words in [
-        (stored(87), {}, "cannot check the numbers in its text: no Python found"),
-        ("A", {"pillars": {"slides": [{"title": "A"}]}}, "cannot check its slides: no Python found"),
-        (r"## $\frac{{a}}{b}$ is #1", {}, "unchanged"),
+    for text, metadata, words, expected in [
+        (stored(87), {}, "cannot check the numbers in its text: no Python found", 1),
+        ("A", {"pillars": {"slides": [{"title": "A"}]}}, "warning: its slides are not checked: no Python found", 0),
+        (r"## $\frac{{a}}{b}$ is #1", {}, "unchanged", 0),
     ]:
         notebook.cells[1].update(source=text, metadata=metadata)
         for copy in (file, executed / file.name):
             nbformat.write(notebook, copy)
         status, said = pillars("check", "--executed", executed, file, PATH=str(executed), RUSTC=f"{rust}/bin/rustc")
-        assert words in said and status == (words != "unchanged")
+        assert words in said and status == expected
