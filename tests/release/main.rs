@@ -1,10 +1,18 @@
-//! What earlier versions offered, and the fuzzers: `.ci/full releases thorough`.
+//! What earlier versions offered, and the fuzzers: `.ci/full releases older thorough`.
 //! `wheel/release` runs the Python tests beside this file on the wheels that it has built.
 
 #[path = "../common/mod.rs"]
 mod common;
 
+mod digest;
 mod earlier;
+mod pins;
+mod release_562a148;
+mod release_86bfbf12;
+mod release_963ef7fb;
+mod release_9d55347;
+mod release_b2494e70;
+mod release_c259563b;
 
 use common::shown;
 use std::path::Path;
