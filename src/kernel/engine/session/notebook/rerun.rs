@@ -169,7 +169,11 @@ impl Rerun {
         let is_writer =
             |name: &&String| session.variables.get(*name).is_some_and(|it| it.is_writer());
         let mut types = notebook.kept_types(id);
-        types.retain(|name, _| rebound().any(|it| it == name));
+        // After a merge or a paste, the present value is still that of the cell in which the statement used to stand.
+        let has_moved_here = |name: &String| {
+            notebook.values.get(name).is_some_and(|it| !notebook.still_binds(&it.key()))
+        };
+        types.retain(|name, _| rebound().any(|it| it == name) || has_moved_here(name));
         let misplaced = notebook.misplaced(at, session);
         Self {
             replacing: notebook.replacing(at, &misplaced, session),

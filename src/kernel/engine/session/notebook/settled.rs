@@ -130,7 +130,7 @@ impl Notebook {
         self.places.iter().filter(move |place| !self.has_compiled(place) && has_it(&place.text))
     }
 
-    fn still_binds(&self, (binder, name): &Key) -> bool {
+    pub(super) fn still_binds(&self, (binder, name): &Key) -> bool {
         self.index(binder).is_some_and(|at| self.places[at].text.binds(name))
     }
 
