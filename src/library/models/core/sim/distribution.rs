@@ -75,14 +75,10 @@ impl Distribution {
     /// independent events, such as arrivals from many users.
     ///
     /// # Panics
-    /// If the mean is not a positive, finite number.
+    /// If the mean is not a positive, finite number. For no time at all, use
+    /// [`Distribution::deterministic`] with 0.
     #[track_caller]
     pub fn exponential(mean: f64) -> Self {
-        assert!(
-            mean != 0.0,
-            "Distribution::exponential: the mean must be a positive number, but it is 0; for no time \
-             at all, give Distribution::deterministic(0.0)"
-        );
         let mean = positive("Distribution::exponential", "mean", mean);
         Law::Exponential { mean, rate: 1.0 / mean }.into()
     }
