@@ -44,6 +44,18 @@ pub fn commands() -> Result<(Command, Command)> {
     Ok((with_kernel(command, &own)?, module(&own, "jupyter")))
 }
 
+/// The command `jupyter` that [`commands`] would choose, unless it would have to be installed first.
+pub fn installed() -> Result<Option<Command>> {
+    if let Some(around) = python::around_with_jupyterlab() {
+        return Ok(Some(module(&around, "jupyter")));
+    }
+    let own = python::environment_dir()?;
+    if python::environment_is_ready(&own) {
+        return Ok(Some(module(&own, "jupyter")));
+    }
+    Ok(is_on_path().then(|| Command::new("jupyter")))
+}
+
 /// Prepares a JupyterLab that we have not installed, and whose files we do not change. `jupyter` belongs to it.
 fn of_the_user(lab: Command, jupyter: impl Fn() -> Command) -> Result<(Command, Command)> {
     if lacks_widgets(jupyter()) {

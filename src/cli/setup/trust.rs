@@ -11,9 +11,15 @@ use sha2::{Digest as _, Sha256};
 
 use crate::commands::chapters::{self, with_results};
 use crate::notebook::session::RuntimeDir;
+use crate::setup::jupyterlab;
 
 /// What `sha256sum notebooks/*.ipynb` prints. In a checkout, readers edit those very files.
 const DIGESTS: &str = include_str!("chapters.sha256");
+
+/// Signs with the user's Jupyter, if there is one. Nothing is installed.
+pub fn sign_if_possible(folder: &Path) -> Result<()> {
+    jupyterlab::installed()?.map_or(Ok(()), |jupyter| sign(folder, jupyter))
+}
 
 /// Runs `jupyter trust` for the chapters in the folder that are unchanged.
 pub fn sign(folder: &Path, mut jupyter: Command) -> Result<()> {
