@@ -48,7 +48,8 @@ const LISTS: [(&str, &str); 2] = [
 ];
 
 /// Files that are the same in every course.
-const FIXED: [(&str, &str); 3] = [
+const FIXED: [(&str, &str); 4] = [
+    ("PUBLISHING.md", include_str!("course/PUBLISHING.md")),
     (SCRIPT, include_str!("course/publish.py")),
     (".github/workflows/publish.yml", include_str!("course/publish.yml")),
     (".github/workflows/nightly.yml", include_str!("course/nightly.yml")),

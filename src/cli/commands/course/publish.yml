@@ -1,4 +1,4 @@
-# Runs publish.py for each change, and publishes the default branch on GitHub Pages. README.md has the set-up.
+# Runs publish.py for each change, and publishes the default branch on GitHub Pages. PUBLISHING.md has the set-up.
 name: publish
 
 on:
