@@ -87,11 +87,18 @@ def is_board(output: Any) -> bool:
     return is_record or plain(output).startswith("(run this cell to ")
 
 
+def is_stale_mark(output: Any) -> bool:
+    """Whether this is the line that `pillars update` puts before outputs that may no longer be right."""
+    own = output.get("metadata", {}).get("pillars")
+    return isinstance(own, dict) and bool(own.get("stale"))
+
+
 def results(cell: Any) -> list[Any]:
     """The outputs without claims that hold, which repeat the text, and without boards, which need a kernel."""
 
     def is_result(output: Any) -> bool:
-        return not is_board(output) and 'class="pillars-claim"' not in output.get("data", {}).get("text/html", "")
+        is_claim = 'class="pillars-claim"' in output.get("data", {}).get("text/html", "")
+        return not (is_board(output) or is_claim or is_stale_mark(output))
 
     return [output for output in cell.get("outputs", []) if is_result(output)]
 

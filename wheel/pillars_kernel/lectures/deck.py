@@ -7,7 +7,9 @@ from nbformat import from_dict
 from nbformat.v4 import new_code_cell
 
 from .automatic import with_types
-from .cells import headings, is_folded, sections, slide_type, stated
+from .byline import as_text, byline
+from .cells import headings, is_folded, is_stale_mark, sections, slide_type, stated
+from .course import Course
 from .private import is_private, separated
 from .script import Beside, Script, Written
 from .slide import Slide, as_note, text_cell, typed, whole
@@ -16,12 +18,21 @@ from .titles import label_of, title_of
 
 
 class Deck:
-    def __init__(self, cells: list[Any], name: str, beside: Beside | None = None, has_secrets: bool = False) -> None:
+    def __init__(
+        self,
+        cells: list[Any],
+        name: str,
+        beside: Beside | None = None,
+        has_secrets: bool = False,
+        course: Course | None = None,
+    ) -> None:
         """With `has_secrets`, the speaker gets the private notes too."""
         self.warnings: list[str] = []
         cells = separated(with_numbers(cells, self.warnings.append), self.warnings.append)
         self.script = Script(cells, beside or Beside())
         self.warnings += [*self.script.mistakes, *self.script.outdated, *self.script.remarks]
+        if any(is_stale_mark(output) for cell in self.script.cells for output in cell.get("outputs", [])):
+            self.warnings.append("an update has marked some outputs as stale: run `pillars accept`, and export again")
         self.has_file = self.script.beside.deck is not None
         self.has_secrets = has_secrets
         self.slides: list[Slide] = []
@@ -38,7 +49,8 @@ class Deck:
         # A lecturer's slide in the first cell is the title slide.
         if self.is_automatic or not kept or self.role_of(kept[0]) in ("notes", "written"):
             titles = (text for cell in kept for level, text in headings(cell) if level == 1)
-            self.begin(Slide("", [text_cell(f"# {next(titles, name)}")]))
+            title = as_text(self.script.front_matter.get("title", "")) or next(titles, name)
+            self.begin(Slide("", [text_cell(f"# {title}")]))
         if has_secrets:
             cells = [typed(cell, "notes") if is_private(cell) else cell for cell in cells]
         for section in sections(cells if has_secrets else self.script.cells):
@@ -48,6 +60,15 @@ class Deck:
 
         in_order = iter(sorted((slide for slide in self.slides if slide.line), key=lambda slide: slide.line))
         self.slides = [next(in_order) if slide.line else slide for slide in self.slides]
+        self.add_byline(course)
+
+    def add_byline(self, course: Course | None) -> None:
+        """A deck that a lecturer has begun with anything but a title has no title slide."""
+        cells = self.slides[0].cells
+        if cells and any(level == 1 for level, _ in headings(cells[0])):
+            said = "\n".join(cell.source for cell in cells)
+            if lines := byline(course, self.script.front_matter, said):
+                cells.append(typed(text_cell(lines), "-"))
 
     def add_section(self, section: list[Any]) -> None:
         first, before = len(self.slides) + len(self.code), None

@@ -4,6 +4,7 @@ import base64
 import mimetypes
 import os
 import re
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
@@ -11,7 +12,9 @@ from urllib.parse import unquote
 from nbconvert.preprocessors import Preprocessor
 
 from .cells import replace_cells
+from .course import course_of
 from .deck import Deck
+from .mistake import Mistake
 from .places import required_node_modules
 from .private import public_cells
 from .script import Beside
@@ -24,14 +27,14 @@ LIVE = ("application/vnd.jupyter.widget-view+json", "application/javascript")
 PICTURE = re.compile(r"""(!\[[^\]]*\]\(|<img\s[^>]*?(?<=\s)src=)(<[^>]*>|"[^"]*"|'[^']*'|[^\s)>]+)""")
 
 
-def with_pictures(text: str, folder: Path) -> str:
+def with_pictures(text: str, folder: Path, is_left_out: Callable[[Path], bool] | None = None) -> str:
     """Embeds the pictures that are files. nbconvert's `--embed-images` misses those with a space in their name, and
     closes a `<details>` before the answer in it."""
 
     def embedded(picture: re.Match[str]) -> str:
         file = folder / unquote(picture[2].strip("<>\"'"))
         kind = mimetypes.guess_type(file.name)[0] or ""
-        if not kind.startswith("image/") or not os.path.isfile(file):
+        if not kind.startswith("image/") or not os.path.isfile(file) or (is_left_out and is_left_out(file)):
             return picture[0]
         address = f"data:{kind};base64,{base64.b64encode(file.read_bytes()).decode()}"
         return picture[1] + (f'"{address}"' if picture[1].startswith("<img") else address)
@@ -55,7 +58,8 @@ class Page(Preprocessor):
         notebook.cells = self.shown(notebook.cells)
         for cell in notebook.cells:
             if cell.cell_type == "markdown":
-                cell.source = with_pictures(cell.source, Path(resources["metadata"].get("path", "")))
+                folder = Path(resources["metadata"].get("path", ""))
+                cell.source = with_pictures(cell.source, folder, resources.get("is_left_out"))
             for data in (output.data for output in cell.get("outputs", []) if "data" in output):
                 for kind in LIVE:
                     data.pop(kind, None)
@@ -83,12 +87,18 @@ class Slides(Page):
 
     def preprocess(self, notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
         name = resources["metadata"]["name"]
-        beside = Beside.of(Path(resources["metadata"].get("path", ""), f"{name}.ipynb"), notebook)
+        file = Path(resources["metadata"].get("path", ""), f"{name}.ipynb")
+        beside = Beside.of(file, notebook)
+        try:
+            course = resources.get("course") or course_of(file)
+        except Mistake as mistake:
+            self.log.warning("%s: the title slide does not name the course, because %s", name, mistake)
+            course = None
         # What nbconvert has been told to remove must not return in the notes.
         for cell in notebook.cells:
             if cell.metadata.get("transient", {}).get("remove_source"):
                 cell.source = ""
-        deck = Deck(notebook.cells, name, beside, bool(resources.get("is_private")))
+        deck = Deck(notebook.cells, name, beside, bool(resources.get("is_private")), course)
         resources["mistakes"] = deck.script.mistakes
         for warning in deck.warnings:
             self.log.warning("%s: %s", name, warning)

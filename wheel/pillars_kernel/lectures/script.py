@@ -10,6 +10,7 @@ from typing import Any
 from .cells import cell_named, sections, slide_type, stated
 from .confirmation import confirmed, is_earlier
 from .edits import saved
+from .front_matter import KEYS, split_front_matter
 from .mistake import Mistake
 from .private import public_cells, public_slide
 from .quantities import without_source
@@ -89,6 +90,7 @@ class Script:
         self.confirmed: set[str] | None = None
         self.has_earlier_confirmation = False
         self.fingerprints: list[str] = []
+        self.front_matter: dict[str, str] = {}
 
         if beside.stranger:
             self.remarks.append(
@@ -108,7 +110,11 @@ class Script:
         if not file.is_file():
             raise Mistake(f'the deck {file} is missing: put it back, or remove "{DECK}" from the notebook\'s metadata')
         text = text_in(file)
-        entries = entries_in(text, str(file))
+        self.front_matter, slides = split_front_matter(text)
+        if unused := ", ".join(key for key in self.front_matter if key not in KEYS):
+            self.remarks.append(f"{file}: the title slide uses only {', '.join(KEYS)}, and ignores {unused}")
+
+        entries = entries_in(slides, str(file))
         shown = [cell for cell in self.cells if slide_type(cell) not in ("skip", "notes")]
         if not entries or not shown:
             raise Mistake(f"{file} gives no slide: begin each with `## A statement`, and do not skip all cells")

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from itertools import dropwhile
 from typing import Any
 
-from .cells import cell_named, is_folded, paragraphs, plain, results, stated
+from .cells import cell_named, is_folded, is_stale_mark, paragraphs, plain, results, stated
 from .edits import record_of
 from .figures import drawing_of, film_in, page_at, text_of
 from .mistake import Mistake
@@ -98,7 +98,8 @@ def written(entry: Any, carrier: Any, cells: list[Any], records: list[Any], is_i
             content.view.setdefault("marks", []).append(line_with(mark, content.code.splitlines()))
 
     def outputs_of(cell: Any) -> list[Any]:
-        return outputs_after(edit, cell, records) if edit else list(cell.get("outputs", []))
+        outputs = outputs_after(edit, cell, records) if edit else cell.get("outputs", [])
+        return [output for output in outputs if not is_stale_mark(output)]
 
     if "output" in entry:
         if not 1 <= entry["output"] <= len(outputs_of(source)):
