@@ -9,6 +9,7 @@ macro_rules! told {
 }
 
 mod commands;
+mod course_archive;
 mod files;
 mod notebook;
 mod setup;
