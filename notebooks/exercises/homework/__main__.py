@@ -5,6 +5,7 @@ import fcntl
 import importlib.util
 import io
 import os
+import shlex
 import sys
 from contextlib import suppress
 from pathlib import Path
@@ -13,12 +14,15 @@ from typing import Any, NoReturn
 COMMANDS = {
     "new": "make a course with a private seed from a class list, or add the list's new students to a course",
     "assign": "write each student's notebooks to COURSE/handouts",
+    "hand-out": "pack a set's handouts into one archive for Moodle, Canvas or a JupyterHub",
     "grade": "grade downloaded archives and COURSE/submitted; write the feedback, grades.csv and upload.csv",
+    "hand-back": "pack a set's feedback into one archive for Moodle, Canvas or a JupyterHub",
     "solve": "write the notebooks with right answers to COURSE/solutions, for you alone",
     "upgrade": "show which grades this version's markers would change; then back the course up, and use them",
-    "formgrader": "open nbgrader's Formgrader in the browser, to read and mark written answers",
+    "formgrader": "open nbgrader's Formgrader in the browser, to mark written answers beside their marking guide",
     "nbgrader": "run a command of nbgrader in the course, for the assignments that are the same for all students",
 }
+DELIVERIES = ("hand-out", "hand-back")
 UNSAFE_UPLOAD = (
     "Warning: do not import this upload.csv, because its blank cells erase grades and excusals on the platform. "
     "This course's program has been edited, so Pillars does not correct it: run `pillars homework upgrade COURSE`."
@@ -42,6 +46,10 @@ def arguments() -> argparse.Namespace:
             add("--encoding", help="that of the list, such as cp1250 (default: Unicode, or else cp1252)")
             add("--same", metavar="KEY=FOLDER", help="this is a returning student; `all` for all asked about", **many)
             add("--different", metavar="KEY", help="this is a new student", **many)
+        elif name in DELIVERIES:
+            add("set", metavar="SET", help="such as hw-queues")
+            add("file", metavar="FILE", type=Path, nargs="?", help="Moodle's grading worksheet, or Canvas's download")
+            add("--hub", action="store_true", help="pack for the students' home folders on a JupyterHub")
         elif name == "formgrader":
             add("--no-browser", action="store_true", help="print the address instead of opening a browser")
             add("--port", metavar="N", type=int, help="the port to listen on")
@@ -76,6 +84,27 @@ def lock(folder: Path) -> None:
             sys.exit(f"pillars: another `pillars homework` is working in {folder}: wait until it has ended")
 
 
+def show_next(command: str, folder: Path, names: list[str]) -> None:
+    """Names the command that sends what has just been written. The course's own program may not know of it."""
+    names = names or [it.name for it in folder.glob("instances/*/")]
+    start = f"pillars homework {command} {shlex.quote(str(folder))} {names[0] if len(names) == 1 else 'SET'}"
+    if command == "hand-out":
+        print(f"To pack the handouts into one archive:\n  for Moodle:        {start} WORKSHEET.csv")
+        print(f"  for a JupyterHub:  {start} --hub")
+        print("Canvas has no bulk upload before students have handed in a file; docs/homework.md has a workaround.")
+    elif any(folder.glob("feedback/*/*/*.html")):
+        print(f"To pack the feedback into one archive: {start} (add --hub for a JupyterHub)")
+
+
+def deliver(folder: Path, asked: argparse.Namespace) -> None:
+    from homework import Refusal, outbox
+
+    if asked.file and asked.hub:
+        raise Refusal("--hub takes the usernames from the class list: leave out the file, or give it to `new`")
+    pack = outbox.hand_out if asked.command == "hand-out" else outbox.hand_back
+    pack(folder, asked.set, asked.file and asked.file.resolve(), asked.hub)
+
+
 def grade(folder: Path, asked: argparse.Namespace) -> None:
     from homework import Refusal, commands
     from homework.sets import SETS
@@ -97,11 +126,13 @@ def grade(folder: Path, asked: argparse.Namespace) -> None:
         commands.choose_columns(Course(folder), asked.column)
         with renewing_upload(Course(folder), asked.overwrite):
             commands.grade(folder, names, commands.Options(*options))
+        show_next("hand-back", folder, names)
         return
 
     # The warning comes last, so that it does not scroll away.
     try:
         commands.grade(folder, names, *([commands.Options(*options)] if has_options else []))
+        show_next("hand-back", folder, names)
     finally:
         print(UNSAFE_UPLOAD if has_options else NO_UPLOAD)
 
@@ -109,16 +140,17 @@ def grade(folder: Path, asked: argparse.Namespace) -> None:
 def start_nbgrader(folder: Path, asked: argparse.Namespace) -> NoReturn:
     """Replaces this process. That ends its lock, so `grade` can run while the Formgrader is open."""
     if asked.command == "nbgrader":
-        words = ["nbgrader", *asked.words]
+        words = ["-m", "nbgrader", *asked.words]
     else:
-        words = ["jupyterlab", f"--ServerApp.root_dir={folder}", "--LabApp.default_url=/formgrader/gradebook"]
+        words = [str(Path(__file__).resolve().with_name("formgrader.py"))]
+        words += [f"--ServerApp.root_dir={folder}", "--LabApp.default_url=/formgrader/gradebook"]
         words += ["--no-browser"] if asked.no_browser else []
         words += [f"--port={asked.port}"] if asked.port is not None else []
         # As in `pillars lab`, for containers and for a browser on Windows.
         words += ["--allow-root"] if os.geteuid() == 0 else []
         words += ["--ServerApp.use_redirect_file=False"] if os.environ.get("WSL_DISTRO_NAME") else []
     os.chdir(folder)
-    os.execv(sys.executable, [sys.executable, "-P", "-m", *words])
+    os.execv(sys.executable, [sys.executable, "-P", *words])
 
 
 def main() -> None:
@@ -140,12 +172,13 @@ def main() -> None:
     if asked.command == "grade":
         importlib.import_module("corrections").apply(folder)
     # A course uses its own copy of this package, so that an update changes no task in the middle of a term.
-    sys.path[0] = str(Path(__file__).resolve().parents[1] if asked.command in ("new", "upgrade") else folder)
+    is_for_any_course = asked.command in ("new", "upgrade", *DELIVERIES)
+    sys.path[0] = str(Path(__file__).resolve().parents[1] if is_for_any_course else folder)
     # nbgrader calls alembic by its name.
     os.environ["PATH"] = os.pathsep.join([str(Path(sys.executable).parent), *os.get_exec_path()])
     if asked.command != "new":
         originals.record(folder)
-    if asked.command not in ("new", "assign", "solve"):
+    if asked.command not in ("new", "assign", "solve", *DELIVERIES):
         originals.check_hidden(folder)
     if is_nbgrader:
         start_nbgrader(folder, asked)
@@ -163,8 +196,13 @@ def main() -> None:
             upgrade(folder, asked.yes)
         elif asked.command == "grade":
             grade(folder, asked)
+        elif asked.command in DELIVERIES:
+            deliver(folder, asked)
+        elif asked.command == "assign":
+            commands.assign(folder, asked.sets)
+            show_next("hand-out", folder, asked.sets)
         else:
-            getattr(commands, asked.command)(folder, asked.sets)
+            commands.solve(folder, asked.sets)
     except Refusal as error:
         sys.exit(f"pillars: {error}")
     except KeyboardInterrupt:

@@ -75,10 +75,11 @@ class Entry:
 
 
 class Collection:
-    def __init__(self, course: Course) -> None:
+    def __init__(self, course: Course, samples: dict[str, NotebookNode] | None = None) -> None:
+        """`samples` has a notebook of each assigned set, by which its submissions are recognised."""
         self.course, self.decisions = course, course.load(DECISIONS)
-        self.senders = Senders(course.people(), course.assigned(), Sheet.of(course).participants())
-        self.samples = {name: render(SETS[name].of("", ""), "") for name in course.assigned()}
+        self.samples = samples or {name: render(SETS[name].of("", ""), "") for name in course.assigned()}
+        self.senders = Senders(course.people(), list(self.samples), Sheet.of(course).participants())
         self.tally = Counter[str]()
         (course.folder / "submitted").mkdir(exist_ok=True)
         self.entries = [it for it in map(self.entry, files_in(course.folder / "submitted")) if it]

@@ -78,7 +78,6 @@ def assign(folder: Path, names: list[str]) -> None:
             if not course.instance(student, name).exists():
                 course.store(student, SETS[name].of(seed, who.key))
         write_notebooks(course, name, "handouts")
-    print(f"Give each student their own folder of {folder / 'handouts'}, and nothing else.")
 
 
 def solve(folder: Path, names: list[str]) -> None:
