@@ -23,8 +23,8 @@ from .mistake import Mistake
 
 IGNORE_FILE = ".pillarsignore"
 NOTEBOOKS = "notebooks"
-# `pillars new` writes these into the root of a course.
-ROOT_FILES = ("pillars-requirements.txt", "publish.py")
+# `pillars new` writes this file into the root of a course.
+REQUIREMENTS = "pillars-requirements.txt"
 
 
 def is_withheld(path: Path) -> bool:
@@ -40,7 +40,8 @@ def course_root(path: Path) -> Path:
     """The folder of the course that contains an absolute path. Outside a course, it is the path's own folder."""
     folders = [path, *path.parents] if path.is_dir() else list(path.parents)
     candidates = [
-        *(folder for folder in folders if any((folder / name).is_file() for name in ROOT_FILES)),
+        # The outermost course counts, because a backup or a draft may be a copy of a whole course.
+        *(folder for folder in reversed(folders) if (folder / REQUIREMENTS).is_file()),
         *(folder.parent for folder in folders if folder.name == NOTEBOOKS),
         *(folder for folder in folders if (folder / IGNORE_FILE).is_file()),
     ]

@@ -1,0 +1,54 @@
+"""Finds the paths that a text links to, and those that code loads or reads."""
+
+import glob
+import html
+import re
+from urllib.parse import unquote
+
+from .markers import RUST_TOKEN
+
+LINK = re.compile(
+    r"""\]\(\s*(?:<([^>\n]+)>|((?:[^\s()]|\([^\s()]*\))+))"""  # [text](path), or ![text](<a path>)
+    r"""|^ {0,3}\[[^\]\n]+\]:[ \t]*<?([^\s>]+)"""  # [label]: path
+    r"""|\b(?:src|href|poster)=(?:"([^"]+)"|'([^']+)'|([^\s>]+))"""
+    r"""|\{(?:figure|image)\}[ \t]+(\S+)""",
+    re.MULTILINE,
+)
+COMMENT = re.compile(r"(?s)<!--.*?-->")
+LOAD = re.compile(r"(?m)^[ \t]*:load[ \t]+(.+)")
+MODULE = re.compile(r"(?m)^[ \t]*(?:pub(?:\(\w+\))? +)?mod +(\w+) *;")
+PLACEHOLDER = re.compile(r"\{[^{}]*\}")
+
+
+def linked(markdown: str) -> list[str]:
+    """The addresses of links and pictures. One in a comment is on no page, so it does not count."""
+    addresses = ("".join(groups) for groups in LINK.findall(COMMENT.sub("", markdown)))
+    return [unquote(re.split("[#?]", html.unescape(address))[0]) for address in addresses]
+
+
+def quoted_data(markdown: str) -> list[str]:
+    """Paths such as `data/postgres` in backticks, which an exercise may ask students to read."""
+    return re.findall(r"""[`"]((?:\.\./)*data/[^`"\n]+)[`"]""", COMMENT.sub("", markdown))
+
+
+def loaded(code: str) -> list[str]:
+    return [name.strip().strip('"') for name in LOAD.findall(code)]
+
+
+def modules(code: str, stem: str) -> list[str]:
+    """Where the files of its `mod` lines may be, counted from the folder of the Rust file with this stem."""
+    names = [f"{folder}{name}" for name in MODULE.findall(code) for folder in ("", f"{stem}/")]
+    return [f"{name}{ending}" for name in names for ending in (".rs", "/mod.rs")]
+
+
+def strings(code: str) -> list[str]:
+    """The string literals, any of which may be a path. Those in comments do not count."""
+    return [token[0][1:-1] for token in RUST_TOKEN.finditer(code) if token[0].startswith('"')]
+
+
+def pattern_of(path: str) -> str | None:
+    """The pattern for the files that a template for `format!` can name, such as `data/run-{number}.csv`.
+
+    A template needs a folder before its first placeholder, since `{name}.csv` would also name a stray table of grades."""
+    fixed = PLACEHOLDER.split(path)
+    return "*".join(map(glob.escape, fixed)) if len(fixed) > 1 and "/" in fixed[0] else None
