@@ -1,10 +1,12 @@
 use std::io::{Cursor, Write as _};
+use std::process::Command;
 
 use serde_json::json;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::*;
+use crate::setup::{python, tools};
 
 type Files = BTreeMap<String, Vec<u8>>;
 
@@ -189,7 +191,7 @@ fn damage_never_gives_other_files() {
 }
 
 #[test]
-fn a_course_is_read_from_its_root_or_its_notebooks() {
+fn a_course_reads_the_same_from_its_root_its_notebooks_and_its_archive() {
     let text = "Welcome.\n\n### Private notes\n\nThe exam asks this.";
     let cell = json!({ "cell_type": "markdown", "id": "a", "metadata": {}, "source": text });
     let notebook = json!({ "cells": [cell], "metadata": {}, "nbformat": 4, "nbformat_minor": 5 });
@@ -199,5 +201,14 @@ fn a_course_is_read_from_its_root_or_its_notebooks() {
     let copy: Value = serde_json::from_slice(&found["first.ipynb"]).unwrap();
     assert_eq!(copy["cells"][0]["source"], json!(["Welcome."]));
     assert_eq!(read(&course.path().join("notebooks")).unwrap(), found);
+
+    const WRITE: &str = "from pathlib import Path
+from pillars_kernel.lectures.course_archive import write_archive
+write_archive(Path(), Path('course.zip'))";
+    let mut python = Command::new(python::find().unwrap().program);
+    python.env("PYTHONPATH", tools::python_code(&pillars_prebuild::source_root().unwrap()));
+    assert!(python.args(["-Bc", WRITE]).current_dir(&course).status().unwrap().success());
+    assert_eq!(read(&course.path().join("course.zip")).unwrap(), found);
+
     assert_refused(read(folder_with(&Files::new()).path()), "no folder `notebooks`");
 }
