@@ -44,7 +44,7 @@ pub fn commands() -> Result<(Command, Command)> {
     Ok((with_kernel(command, &own)?, module(&own, "jupyter")))
 }
 
-/// The command `jupyter` that [`commands`] would choose, unless it would have to be installed first.
+/// The command `jupyter`, if one is installed that can sign notebooks. The order is that of [`commands`].
 pub fn installed() -> Result<Option<Command>> {
     if let Some(around) = python::around_with_jupyterlab() {
         return Ok(Some(module(&around, "jupyter")));
@@ -53,7 +53,10 @@ pub fn installed() -> Result<Option<Command>> {
     if python::environment_is_ready(&own) {
         return Ok(Some(module(&own, "jupyter")));
     }
-    Ok(is_on_path().then(|| Command::new("jupyter")))
+    // Asking JupyterLab for its version would take longer than signing.
+    let can_sign = folders("PATH").any(|folder| folder.join("jupyter-trust").is_file());
+    let jupyter = folders("PATH").map(|folder| folder.join("jupyter")).find(|it| it.is_file());
+    Ok(jupyter.filter(|_| can_sign).map(std::path::absolute).transpose()?.map(Command::new))
 }
 
 /// Prepares a JupyterLab that we have not installed, and whose files we do not change. `jupyter` belongs to it.
