@@ -124,6 +124,7 @@ def recorded_run(page: Page, cell: str) -> str:
     """The outputs of the edit that replaces this board by a run, if there is one."""
     notebook = sources.read(page.source)
     proposed = [edit for it in notebook.cells if it.get("id") == cell for edit in stated(it, "edits")]
+    proposed = [it for it in proposed if not edits.shows_private_notes(it, notebook, saved(page.source, notebook))]
     records = [record_of(it, saved(page.source, notebook)) for it in proposed if it.get("record")]
     return "".join(edits.shown(it["outputs"]) for record in records if record for it in record["cells"])
 

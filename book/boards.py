@@ -2,6 +2,7 @@
 an edited notebook never finds an old one. `python3 -m book.boards DIR [NOTEBOOK ...]` makes those of the chapters and
 of the named notebooks, for the wheels."""
 
+import contextlib
 import functools
 import gzip
 import hashlib
@@ -16,8 +17,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from pillars_kernel.lectures.check import Node
+from pillars_kernel.lectures.edits import with_public_edits
+
 from book import IS_CHECKOUT, ROOT, BookError
-from book.contents import loaded_files
+from book.contents import is_left_out, loaded_files
 
 TARGET = "wasm32-unknown-unknown"
 SHIPPED = ROOT / "book/modules"
@@ -49,19 +53,24 @@ def is_live_view(cell: Any) -> bool:
 
 
 def module_of(notebook: Path) -> Module | None:
-    """The module of a notebook, if it has boards. It is compiled unless it is shipped or cached."""
-    cells = json.loads(notebook.read_text("utf-8"))["cells"]
+    """The module of a notebook, if it has boards. It is compiled, from public code only, unless shipped or cached."""
+    whole = json.loads(notebook.read_text("utf-8"), object_hook=Node)
+    cells = with_public_edits(whole.cells)
     boards = [at for at, it in enumerate(cells) if "id" in it and any(map(is_placeholder, it.get("outputs", [])))]
     if not boards:
         return None
     code = [(it.get("id"), "".join(it["source"])) for it in cells[: boards[-1] + 1] if it["cell_type"] == "code"]
     edits = [it["metadata"]["pillars"].get("edits") for it in cells if isinstance(it["metadata"].get("pillars"), dict)]
-    loaded = [file.read_bytes().hex() for _, source in code for file in loaded_files(source, notebook.parent)]
+    files = [file for _, source in code for file in loaded_files(source, notebook.parent)]
+    if any(map(is_left_out, files)):
+        raise NoModule("its code loads a file that is not published")
+    loaded = [file.read_bytes().hex() for file in files]
     made_from = json.dumps([hash_of_library(), code, loaded, boards, [*filter(None, edits)]], sort_keys=True)
     name = f"{hashlib.sha256(made_from.encode()).hexdigest()[:20]}.bin"
     file = SHIPPED / name if (SHIPPED / name).is_file() else cache() / name
     if not file.is_file():
-        compile_boards(notebook, [cells[at]["id"] for at in boards], file)
+        public = None if cells == whole.cells else {**whole, "cells": cells}
+        compile_boards(notebook, [cells[at]["id"] for at in boards], file, public)
     return Module(file, json.loads(file.with_suffix(".json").read_text("utf-8")))
 
 
@@ -126,21 +135,29 @@ def library() -> list[str]:
     return [f"--extern=pillars={own}", *sorted({f"-Ldependency={file.parent}" for file in files})]
 
 
-def program_of(notebook: Path, boards: list[str]) -> Any:
+def program_of(notebook: Path, boards: list[str], public: Any = None) -> Any:
+    """The program of the boards. If the notebook has private parts, `public` is the rest of it."""
     own = os.environ.get("PILLARS_PROGRAM")
     pillars = [own] if own else ["cargo", "run", "--quiet", "--locked", "--"]
-    command = [*pillars, "export", str(notebook), f"--boards={','.join(boards)}"]
-    exported = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    with contextlib.ExitStack() as stack:
+        file = notebook
+        if public:
+            # The copy lies beside the notebook, because the paths of `:load` start there.
+            copy = stack.enter_context(tempfile.NamedTemporaryFile(prefix=".", suffix=".ipynb", dir=notebook.parent))
+            file = Path(copy.name)
+            file.write_text(json.dumps(public), "utf-8")
+        command = [*pillars, "export", str(file), f"--boards={','.join(boards)}"]
+        exported = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     if exported.returncode != 0:
-        print(f"{notebook}: WARNING: {exported.stderr.strip()}", file=sys.stderr)
+        print(f"{notebook}: WARNING: {exported.stderr.strip().replace(file.name, notebook.name)}", file=sys.stderr)
         raise NoModule("its code needs a kernel")
     return json.loads(exported.stdout)
 
 
-def compile_boards(notebook: Path, boards: list[str], file: Path) -> None:
+def compile_boards(notebook: Path, boards: list[str], file: Path, public: Any) -> None:
     if not has_toolchain():
         raise NoModule("this book was built without Rust for WebAssembly")
-    program, dependencies = program_of(notebook, boards), library()
+    program, dependencies = program_of(notebook, boards, public), library()
     with tempfile.TemporaryDirectory(dir=cache()) as work:
         module = Path(work, "boards.wasm")
         options = [

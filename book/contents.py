@@ -2,8 +2,12 @@
 
 import json
 import re
-from dataclasses import dataclass, field
+import sys
+from dataclasses import dataclass, field, replace
 from pathlib import Path
+
+from pillars_kernel.lectures.course import Course, course_of
+from pillars_kernel.lectures.withheld import is_withheld
 
 from book import ROOT, BookError
 
@@ -11,6 +15,8 @@ SOLUTIONS = [ROOT / folder for folder in ("notebooks/exercises", "notebooks/stor
 PART = re.compile(r"\| \*\*(.+?)\*\* \|")
 CHAPTER = re.compile(r"\| \[(.+?)\]\(\.\./(notebooks/[^)#]+\.ipynb)\)( ◇)? \| (.*?) ?\|")
 GUIDE = re.compile(r"\| \[(.+?)\]\(([^)#]+)\.md\) \|")
+ARCHIVE = "course.zip"
+WHY_LEFT_OUT = "it is in a folder `drafts`, listed in .pillarsignore, or hidden"
 
 
 @dataclass(frozen=True)
@@ -20,6 +26,7 @@ class Page:
     label: str = ""  # in the contents; without one, the page's first heading
     topics: str = ""
     is_elective: bool = False
+    former_name: str = ""  # the path that earlier releases gave it, if that was another
 
 
 @dataclass
@@ -36,6 +43,7 @@ class Book:
     repository: str | None
     has_api: bool = False
     has_slides: bool = False
+    course: Course | None = None  # if this is the site of a lecturer's course
 
     @property
     def notebooks(self) -> list[Page]:
@@ -50,16 +58,20 @@ class Book:
         return {page.name: page for page in [*self.notebooks, *self.guides]}
 
 
-def book(title: str, chosen: list[Path], repository: str | None, has_guides: bool) -> Book:
-    if not title.strip():
+def book(title: str | None, chosen: list[Path], repository: str | None, has_guides: bool) -> Book:
+    if title is not None and not title.strip():
         raise BookError("the title is empty: give --title some words")
     if repository is not None and not re.match(r"https?://\S+\Z", repository):
         raise BookError(f"{repository!r} is no web address: give --repository one that begins with https://")
     readme = (ROOT / "README.md").read_text("utf-8")
     parts = course((ROOT / "docs/chapters.md").read_text("utf-8"))
-    if chosen:
-        parts = [Part("Chapters", selection(chosen, [page for part in parts for page in part.pages]))]
-    made = Book(" ".join(title.split()), parts, manual(readme) if has_guides else [], repository)
+    files = published(chosen)
+    if files:
+        parts = [Part("Chapters", renamed(selection(files, [page for part in parts for page in part.pages])))]
+
+    own = None if has_guides else next(filter(None, map(course_of, files)), None)
+    title = title or (own.title if own else "Pillars")
+    made = Book(" ".join(title.split()), parts, manual(readme) if has_guides else [], repository, course=own)
     for page in made.notebooks:
         check_notebook(page.source)
     return made
@@ -98,16 +110,55 @@ def manual(readme: str) -> list[Part]:
     return [*parts, others]
 
 
-def selection(chosen: list[Path], known: list[Page]) -> list[Page]:
+def is_left_out(path: Path) -> bool:
+    # A backup of `pillars update` can look like a course of its own.
+    return ".pillars-updates" in path.resolve().parts or is_withheld(path)
+
+
+def published(chosen: list[Path]) -> list[Path]:
+    """The chosen notebooks without the drafts, which it names for the lecturer."""
+    files = []
+    for file in (file for path in chosen for file in notebooks_in(path)):
+        if is_left_out(file):
+            print(f"{file} is left out: {WHY_LEFT_OUT}", file=sys.stderr)
+        else:
+            files.append(file)
+    if chosen and not files:
+        raise BookError("every notebook is left out: move one out of `drafts`, or remove its line from .pillarsignore")
+    return files
+
+
+def selection(files: list[Path], known: list[Page]) -> list[Page]:
+    """The pages, under names that none of the `known` pages has."""
     pages: dict[Path, Page] = {}
     by_source = {page.source: page for page in known}
-    for file in (file.resolve() for path in chosen for file in notebooks_in(path)):
+    for file in map(Path.resolve, files):
         taken = {page.name.lower() for page in [*known, *pages.values()]}
-        name = "notebooks/" + (re.sub(r"[^A-Za-z0-9]+", "-", file.stem).strip("-") or "notebook")
+        name = own_name(file)
         while name.lower() in taken:
             name += "-2"
         pages.setdefault(file, by_source.get(file, Page(file, name)))
     return list(pages.values())
+
+
+def own_name(file: Path) -> str:
+    return "notebooks/" + (re.sub(r"[^A-Za-z0-9]+", "-", file.stem).strip("-") or "notebook")
+
+
+def renamed(pages: list[Page]) -> list[Page]:
+    """Gives a copy of a chapter its own name if that is free in this book.
+
+    Earlier releases published the names from `selection`. None of these is given to another page, so that a bookmark
+    never opens the wrong notebook."""
+    taken, named = {page.name.lower() for page in pages}, []
+    for page in pages:
+        name = own_name(page.source)
+        if page.label or name.lower() in taken or page.source.is_relative_to(ROOT / "notebooks"):
+            named.append(page)
+        else:
+            taken.add(name.lower())
+            named.append(replace(page, name=name, former_name=page.name))
+    return named
 
 
 def notebooks_in(path: Path) -> list[Path]:

@@ -6,12 +6,13 @@ from typing import Any
 
 import nbformat
 from pillars_kernel.lectures.cells import stated
-from pillars_kernel.lectures.private import public_cells, public_slide
+from pillars_kernel.lectures.edits import with_public_edits
+from pillars_kernel.lectures.private import public_slide
 from pillars_kernel.lectures.script import DECK
 from pillars_kernel.lectures.ties import updated
 
 from book import sources
-from book.contents import Page, loaded_files
+from book.contents import Page, is_left_out, loaded_files
 
 
 def for_download(notebook: Any) -> Any:
@@ -20,7 +21,8 @@ def for_download(notebook: Any) -> Any:
     for cell in notebook.cells:
         if cell.cell_type == "markdown":
             cell.source = updated(cell.source, notebook.cells).source
-    notebook.cells = [cell for cell in public_cells(notebook.cells) if not hidden & set(cell.metadata.get("tags", []))]
+    public = with_public_edits(notebook.cells)
+    notebook.cells = [cell for cell in public if not hidden & set(cell.metadata.get("tags", []))]
     notebook.metadata.pop(DECK, None)
     for cell in notebook.cells:
         if cell.cell_type == "code":
@@ -37,7 +39,7 @@ def companions(page: Page) -> list[Path]:
     files = [file for file in loaded_files(code, folder) if file.is_relative_to(folder / "shared")]
     if page.label:
         files += [file for file in sorted(folder.glob("data/*/*")) if f"data/{file.parent.name}" in code]
-    return files
+    return [file for file in files if not is_left_out(file)]
 
 
 def write(page: Page, site: Path) -> None:

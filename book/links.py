@@ -12,7 +12,7 @@ from sphinx.util import logging
 from sphinx.util.osutil import relative_uri
 
 from book import IS_CHECKOUT, ROOT
-from book.contents import Book, is_solution
+from book.contents import ARCHIVE, WHY_LEFT_OUT, Book, is_left_out, is_solution
 
 log = logging.getLogger(__name__)
 
@@ -26,6 +26,8 @@ def setup(app: Any) -> dict[str, bool]:
 
 def folder_of(book: Book, name: str) -> Path:
     """Where the relative links of a page start."""
+    if name == "index" and book.course:
+        return book.course.folder
     return book.pages[name].source.parent if name in book.pages else ROOT
 
 
@@ -34,10 +36,13 @@ def is_relative(address: str) -> bool:
 
 
 def find_images(app: Any, document: Any) -> None:
-    name = app.env.docname
-    for image in document.findall(nodes.image):
-        if is_relative(image["uri"]):
-            file = folder_of(app.config.book, name) / unquote(image["uri"])
+    book, name = app.config.book, app.env.docname
+    for image in [it for it in document.findall(nodes.image) if is_relative(it["uri"])]:
+        file = folder_of(book, name) / unquote(image["uri"])
+        if not is_ours(book, name) and is_left_out(file):
+            log.warning(f"the picture {image['uri']} is left out: {WHY_LEFT_OUT}", location=name)
+            image.parent.replace(image, nodes.inline("", image.get("alt", ""), classes=["book-absent"]))
+        else:
             image["uri"] = os.path.relpath(file, (app.srcdir / name).parent)
 
 
@@ -63,6 +68,10 @@ def address_of(app: Any, name: str, written: str) -> str | None:
     parts = urlsplit(written)
     target = (folder_of(book, name) / unquote(parts.path)).resolve()
     page = next((page.name for page in book.pages.values() if page.source == target), None) if parts.path else name
+    if book.course and not page:
+        if target == book.course.folder / ARCHIVE:
+            return str(relative_uri(f"{name}.html", ARCHIVE))
+        page = "index" if target == book.course.readme else None
     if page:
         anchor = anchor_of(app.env, page, unquote(parts.fragment))
         if parts.fragment and not anchor:
@@ -77,6 +86,9 @@ def address_of(app: Any, name: str, written: str) -> str | None:
     # Of a lecturer's files, only those beside or below the notebook are published.
     base = ROOT if is_ours(book, name) else folder_of(book, name)
     if not target.is_relative_to(base):
+        return None
+    if not is_ours(book, name) and is_left_out(folder_of(book, name) / unquote(parts.path)):
+        log.warning(f"the link {written} is shown as text, because its file is left out", location=name)
         return None
     if has_private_notes(target):
         log.warning(f"the link {written} leads to private notes, so it is shown as text", location=name)
@@ -105,7 +117,9 @@ def has_private_notes(file: Path) -> bool:
 def is_ours(book: Book, name: str) -> bool:
     """Whether a page comes with Pillars, unlike a lecturer's own notebook."""
     page = book.pages.get(name)
-    return page is None or page in book.guides or bool(page.label)
+    if page is None:
+        return not (name == "index" and book.course)
+    return page in book.guides or bool(page.label)
 
 
 def anchor_of(env: Any, page: str, fragment: str) -> str:

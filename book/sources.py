@@ -13,10 +13,12 @@ import nbformat
 from pillars_kernel.lectures.private import public_cells
 from pillars_kernel.lectures.ties import with_numbers
 
-from book import ROOT, BookError
+from book import ROOT, BookError, first_page
 from book.boards import is_placeholder
 from book.contents import Book, Page
 
+# The text of a lecturer's README, which templates/index.md.j2 includes.
+INTRODUCTION = "introduction.txt"
 # The board of the first page.
 SHOWN = ROOT / "notebooks/06-cap.ipynb"
 SHOWN_CELLS = {"book-first-view": "live-cap", "book-first-board": "board-stale"}
@@ -35,6 +37,10 @@ def write(book: Book, folder: Path) -> None:
     templates = jinja2.Environment(loader=jinja2.FileSystemLoader(ROOT / "book/templates"), trim_blocks=True)
     templates.filters["literal"] = literal
     values = {"book": book, "titles": titles, "shown": shown_chapter(book), "commands": first_commands()}
+    if book.course:
+        # In a file of its own, a fence that the README leaves open cannot swallow the table of contents.
+        # After the comment, a rule at its top is not mistaken for front matter.
+        (folder / INTRODUCTION).write_text(f"<!-- README -->\n\n{first_page.introduction(book.course)}\n", "utf-8")
     for name in ["index", "terms", *["api"] * book.has_api]:
         (folder / f"{name}.md").write_text(templates.get_template(f"{name}.md.j2").render(values), "utf-8")
 

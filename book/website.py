@@ -8,13 +8,14 @@ from pathlib import Path
 from typing import Any
 
 from docutils import nodes
+from pillars_kernel.lectures.course_archive import write_archive
 from pillars_kernel.lectures.places import templates
 from sphinx.application import Sphinx
 from sphinx.util.console import nocolor
 from sphinx.util.docutils import docutils_namespace, patch_docutils
 
-from book import ROOT, api, downloads, sources
-from book.contents import Book
+from book import ROOT, api, downloads, redirects, sources
+from book.contents import ARCHIVE, Book
 
 EXTENSIONS = ["website", "folds", "links", "formulas", "diagrams", "terms", "slides", "additions"]
 SCRIPTS = ["unfold", "book", "board", "edits", "questions", "access"]
@@ -60,6 +61,11 @@ def make(book: Book, documented: Path | None, work: Path) -> Path:
     # A link is followed for its page, and again for its slides.
     for line in dict.fromkeys(place.sub(lambda it: origin(book, it[1]), warnings.getvalue()).splitlines()):
         print(line, file=sys.stderr)
+
+    for page in book.notebooks:
+        redirects.write(page, site)
+    if book.course:
+        write_archive(book.course.folder, site / ARCHIVE, [page.source for page in book.notebooks])
     if documented:
         api.copy(documented, site / "api")
     (site / ".nojekyll").touch()  # or GitHub Pages would leave out _static when it publishes a branch
@@ -67,6 +73,8 @@ def make(book: Book, documented: Path | None, work: Path) -> Path:
 
 
 def origin(book: Book, name: str) -> str:
+    if book.course and name in ("index", Path(sources.INTRODUCTION).stem):
+        return f"{book.course.readme}:"
     return f"{book.pages[name].source if name in book.pages else name}:"
 
 

@@ -116,7 +116,10 @@ class FromTheThirdVersion(FromTheFirstVersion):
         self.runs(PYTHON, "publish.py", "--accept", cwd=repository)
         self.assertEqual((repository / "publish.py").read_bytes(), script)
         # The address that the earlier version gave to a copy of a chapter, which students may have bookmarked.
-        self.assertIn("Reveal.initialize", (repository / "site/notebooks/01-queueing-2.slides.html").read_text())
+        self.assertIn(
+            '"01-queueing.slides.html"', (repository / "site/notebooks/01-queueing-2.slides.html").read_text()
+        )
+        self.assertIn("Reveal.initialize", (repository / "site/notebooks/01-queueing.slides.html").read_text())
 
 
 class FromTheFourthVersion(FromTheFirstVersion):

@@ -34,9 +34,11 @@ def with_pictures(text: str, folder: Path, is_left_out: Callable[[Path], bool] |
     def embedded(picture: re.Match[str]) -> str:
         file = folder / unquote(picture[2].strip("<>\"'"))
         kind = mimetypes.guess_type(file.name)[0] or ""
-        if not kind.startswith("image/") or not os.path.isfile(file) or (is_left_out and is_left_out(file)):
+        if not kind.startswith("image/") or not os.path.isfile(file):
             return picture[0]
-        address = f"data:{kind};base64,{base64.b64encode(file.read_bytes()).decode()}"
+        # For an empty picture, a browser shows the description.
+        content = b"" if is_left_out and is_left_out(file) else file.read_bytes()
+        address = f"data:{kind};base64,{base64.b64encode(content).decode()}"
         return picture[1] + (f'"{address}"' if picture[1].startswith("<img") else address)
 
     return PICTURE.sub(embedded, text)

@@ -22,6 +22,8 @@ PYTHON = ENVIRONMENT / "bin/python"
 PILLARS = ENVIRONMENT / "bin/pillars"
 # A link to the program that has made this course.
 MAKER = CACHE / "program"
+# The exit status of `pillars book` for an option that it does not know.
+UNKNOWN_OPTION = 2
 
 
 def main() -> None:
@@ -38,6 +40,8 @@ def main() -> None:
     # The pinned kernel comes before any other on this machine.
     os.environ["JUPYTER_PATH"] = str(CACHE / "share/jupyter")
 
+    announce_update(pillars)
+    notebooks = without_drafts(notebooks, pillars)
     if asked.accept:
         run(pillars, "accept", *notebooks, failure="a notebook has failed: mend the error above")
     check(notebooks, pillars, python)
@@ -54,10 +58,44 @@ def find_notebooks() -> list[Path]:
     return sorted(found)
 
 
+def announce_update(pillars: Path) -> None:
+    """Prints one line if there is an update. The installed Pillars may be newer than the pinned one, so both are asked."""
+    for program in dict.fromkeys([MAKER.resolve(), pillars] if MAKER.is_file() else [pillars]):
+        asked = output_of(program, "update", ".", "--check")
+        # An earlier Pillars fails, because it lacks this command.
+        if asked.returncode == 0 and (line := (asked.stdout + asked.stderr).strip()):
+            print(line, flush=True)
+            return
+
+
+def without_drafts(notebooks: list[Path], pillars: Path) -> list[Path]:
+    """Drafts are not even executed, so an unfinished lecture cannot fail the check."""
+    listed = output_of(pillars, "book", "--list", *notebooks)
+    if listed.returncode != UNKNOWN_OPTION:
+        print(listed.stderr, end="", file=sys.stderr)
+        if listed.returncode != 0:
+            sys.exit("publish: there is no new book: fix the error above")
+        return [*map(Path, listed.stdout.splitlines())]
+
+    # The course pins an earlier Pillars, which would publish everything that it is given.
+    if any([*Path().glob(".pillarsignore"), *NOTEBOOKS.rglob(".pillarsignore")]):
+        sys.exit(
+            f"publish: the Pillars in {REQUIREMENTS} cannot read .pillarsignore: pin a newer one, see PUBLISHING.md"
+        )
+    drafts = [file for file in notebooks if "drafts" in map(str.lower, file.parent.parts)]
+    for draft in drafts:
+        print(f"{draft} is left out: it is in a folder `drafts`", file=sys.stderr)
+    if drafts == notebooks:
+        sys.exit("publish: every notebook is left out: move one out of `drafts`")
+    return [file for file in notebooks if file not in drafts]
+
+
 def title() -> str:
     """The first heading of the README."""
     readme = Path("README.md")
-    lines = readme.read_text("utf-8-sig", errors="replace").splitlines() if readme.is_file() else []
+    content = readme.read_bytes() if readme.is_file() else b""
+    encoding = "utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
+    lines = content.decode(encoding, errors="replace").splitlines()
     return next((line[2:] for line in lines if line.startswith("# ")), CACHE.parent.name)
 
 
@@ -116,8 +154,15 @@ def check(notebooks: list[Path], pillars: Path, python: Path) -> None:
     shutil.rmtree(EXECUTED, ignore_errors=True)
     with ThreadPoolExecutor(min(os.cpu_count() or 1, 4)) as pool:
         list(pool.map(lambda notebook: execute(notebook, python), notebooks))
-    failure = "the check has failed: mend the cells and slides named above; to keep changed outputs, add --accept"
-    run(pillars, "check", NOTEBOOKS, "--executed", EXECUTED, failure=failure)
+
+    # Given the folder, `pillars check` would find the drafts. Given files, it looks for their copies in one folder.
+    has_passed = True
+    for folder in sorted({notebook.parent for notebook in notebooks}):
+        files = [notebook for notebook in notebooks if notebook.parent == folder]
+        has_passed &= succeeds(pillars, "check", *files, "--executed", EXECUTED / folder.relative_to(NOTEBOOKS))
+    if not has_passed:
+        cure = "mend the cells and slides named above; to keep changed outputs, add --accept"
+        sys.exit(f"publish: the check has failed: {cure}")
 
 
 def execute(notebook: Path, python: Path) -> None:
@@ -130,8 +175,16 @@ def execute(notebook: Path, python: Path) -> None:
 
 
 def run(*command: str | Path, failure: str) -> None:
-    if subprocess.run(command, stdin=subprocess.DEVNULL, check=False).returncode != 0:
+    if not succeeds(*command):
         sys.exit(f"publish: {failure}")
+
+
+def succeeds(*command: str | Path) -> bool:
+    return subprocess.run(command, stdin=subprocess.DEVNULL, check=False).returncode == 0
+
+
+def output_of(*command: str | Path) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
 
 
 if __name__ == "__main__":
