@@ -22,8 +22,9 @@ class Invitations(Lab):
         for folder in (files, home):
             folder.mkdir()
         changed = (NOTEBOOKS / "01-queueing.ipynb").read_text("utf-8").replace("online shop", "online bank")
-        for name in ("01-queueing.ipynb", "added.ipynb"):
-            (files / name).write_text(changed, "utf-8")
+        (files / "01-queueing.ipynb").write_text(changed, "utf-8")
+        # Other text does not prevent a signature, but another output does.
+        (files / "added.ipynb").write_text(changed.replace("<figure", "<figure hidden"), "utf-8")
         (files / "06-cap.ipynb").write_bytes((NOTEBOOKS / "06-cap.ipynb").read_bytes())
 
         # Only Rust and the compiled library come from outside.
@@ -57,7 +58,7 @@ class Invitations(Lab):
         expect(self.cell("opening").get_by_role("button", name="Pause")).to_be_visible()
         expect(self.page.locator(".jp-InputPrompt", has_text=re.compile(r"\d"))).to_have_count(0)
         names = ["05-quorums.ipynb", "06-cap.ipynb", "01-queueing.ipynb", "added.ipynb"]
-        self.assertEqual([self.is_trusted(name) for name in names], [True, True, False, False])
+        self.assertEqual([self.is_trusted(name) for name in names], [True, True, True, False])
 
         form, verdicts = self.cell("predict").locator("form").first, []
         for choice in form.get_by_role("radio").all():
