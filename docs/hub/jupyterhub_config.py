@@ -11,6 +11,16 @@ c = get_config()  # noqa: F821, JupyterHub defines it
 # Users with an account on the machine who belong to this group.
 c.LocalAuthenticator.allowed_groups = {"students"}
 
+# Makes or updates a student's chapters, and signs them. For a lecturer's course, add `--from /srv/course.zip`.
+UPDATE = "pillars update ~/chapters"
+# The spawner runs this as the student. A `pre_spawn_hook` would run as root, and must not write in a student's folder.
+# The server starts even if the update fails or hangs. The report goes to the server's log, and to a file for the student.
+START = f"""
+[ "$(id -u)" = 0 ] || (date; timeout 200 {UPDATE}) 2>&1 | tee -a ~/chapters-updates.txt
+exec jupyterhub-singleuser "$@"
+"""
+c.Spawner.cmd = ["sh", "-c", START, "sh"]
+
 c.Spawner.default_url = "/lab"
 # Seconds for a server to start: all start at once when a lesson begins.
 c.Spawner.start_timeout = c.Spawner.http_timeout = 300

@@ -19,11 +19,12 @@ singleuser:
     PILLARS_SHARED: /usr/local/share/pillars
     # Cells run from here if a student's volume is full, because a container's /dev/shm does not allow programs to run.
     TMPDIR: /tmp
-  # A student's volume hides the home folder of the image, so the chapters are copied from the wheel. Existing files are not replaced.
+  # A student's volume hides the home folder of the image, so each start makes or updates the chapters there, and signs them.
+  # The hook runs as the container's user. If it failed, Kubernetes would kill the container, so it always succeeds.
   lifecycleHooks:
     postStart:
       exec:
-        command: ["sh", "-c", "/opt/conda/bin/pillars chapters --with-results \"$HOME/chapters\" || true"]
+        command: ["sh", "-c", "(date; timeout 200 /opt/conda/bin/pillars update ~/chapters) >> ~/chapters-updates.txt 2>&1 || true"]
   storage:
     capacity: 2Gi
 # Who may log in; without this the chart admits everybody. This example admits members of a GitHub organisation. JupyterHub's documentation lists other logins.

@@ -18,7 +18,7 @@ import uuid
 
 import psutil
 import pytest
-from programs import with_node_modules
+from programs import passes, with_node_modules
 from jupyter_client.manager import start_new_kernel
 from tornado.httpclient import HTTPRequest
 from tornado.websocket import websocket_connect
@@ -28,11 +28,14 @@ pytestmark = pytest.mark.hub
 ROOT = pathlib.Path(__file__).parents[3]
 STUDENTS = {"ada": 61001, "ben": 61002, "cy": 61003}
 SHARED = pathlib.Path(os.environ["PILLARS_HOME"])
+PROGRAM = pathlib.Path(os.environ["PILLARS_PROGRAM"])
 TOKEN = uuid.uuid4().hex
 with contextlib.ExitStack() as open_ports:
     # Another checkout may be tested at the same time.
     sockets = [open_ports.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(3)]
     PORTS = dict(zip(("public", "hub", "api"), (each.getsockname()[1] for each in sockets)))
+# A commit of an earlier release, and a chapter that has changed since.
+EARLIER, CHAPTER = "c259563b", "05-quorums.ipynb"
 # A cell that all run, and that root has run before.
 COMMON = "let common = Queue::mm1(0.5, 1.0).simulate(Trials::new(4, 9000).seed(7)).wait.mean > 0.0;"
 
@@ -113,6 +116,13 @@ class Student:
             if content.get("execution_state") == "idle":
                 return "".join(texts).strip()
 
+    def chapter(self, name):
+        """The cells of a chapter, as the student's server gives them to JupyterLab."""
+        return self.ask("GET", f"/user/{self.name}/api/contents/chapters/{name}")["content"]["cells"]
+
+    def trusts(self, name):
+        return {cell["metadata"]["trusted"] for cell in self.chapter(name) if cell["cell_type"] == "code"} == {True}
+
     def processes(self):
         """The kernel, the process that runs its cells, and the compilers that wait for one."""
         own = [p for p in psutil.process_iter(["uids"]) if p.info["uids"].real == STUDENTS[self.name]]
@@ -145,7 +155,7 @@ class Hub(unittest.TestCase):
         (self.home / "config.py").write_text(f"""
 load_subconfig({str(ROOT / "docs/hub/jupyterhub_config.py")!r})
 c.Spawner.environment |= {{
-    "PATH": {os.path.dirname(sys.executable) + ":" + tools + "/bin:/usr/local/bin:/usr/bin:/bin"!r},
+    "PATH": {os.path.dirname(sys.executable) + ":" + str(PROGRAM.parent) + ":" + tools + "/bin:/usr/local/bin:/usr/bin:/bin"!r},
     "PILLARS_SHARED": {str(SHARED)!r}, "JUPYTER_PATH": {kernels!r}, "PILLARS_MEMORY_MB": "600",
 }}
 c.JupyterHub.authenticator_class = "dummy"
@@ -177,7 +187,33 @@ c.JupyterHub.load_roles = [{{"name": "test", "services": ["test"], "scopes": ["a
         client.execute_interactive(COMMON, timeout=60)
         client.stop_channels()
         manager.shutdown_kernel()
+        self.give_chapters()
         asyncio.run(self.share_a_machine())
+        self.check_chapters()
+
+    def give_chapters(self):
+        """Ada has no chapters yet. Ben has worked in those of an earlier release. Cy has a file in their place."""
+        chapters = self.home / "ben/chapters"
+        chapters.mkdir()
+        notebook = json.loads(passes("git", "show", f"{EARLIER}:notebooks/{CHAPTER}", cwd=ROOT))
+        notebook["cells"].append({"cell_type": "markdown", "id": "mine", "metadata": {}, "source": "Ben's note"})
+        (chapters / CHAPTER).write_text(json.dumps(notebook))
+        run("chown", "-R", "ben:ben", chapters)
+        (self.home / "cy/chapters").write_text("Cy's file")
+
+    def check_chapters(self):
+        ada, ben, cy = self.students
+        report = lambda name: (self.home / name / "chapters-updates.txt").read_text()
+        sources = lambda student: [cell["source"] for cell in student.chapter(CHAPTER)]
+        self.assertTrue(ada.trusts(CHAPTER), report("ada"))
+        self.assertEqual([it for it in sources(ben) if it != "Ben's note"], sources(ada), report("ben"))
+        self.assertIn("Ben's note", sources(ben))
+        self.assertTrue(ben.trusts(CHAPTER), report("ben"))
+        for name in ("ada", "ben"):
+            self.assertEqual({it.lstat().st_uid for it in (self.home / name).rglob("*")}, {STUDENTS[name]})
+        # Cy's update has failed, and yet the server has run cells.
+        self.assertIn("pillars: ", report("cy"))
+        self.assertEqual((self.home / "cy/chapters").read_text(), "Cy's file")
 
     async def all(self, code):
         return await asyncio.gather(*(student.run(code) for student in self.students))
