@@ -134,6 +134,7 @@ IGNORED = dict.fromkeys(PILLARS, "models") | {
     "labs": "exercises mistakes other",
     "models": "models other spin thorough",
     "notebooks": "run exercises mistakes",
+    "pillars": "older",
     "pillars_engine": "macos",
     "platforms": "arm debian",
     "prebuilt": "polars",
@@ -198,6 +199,8 @@ def rust_jobs() -> Iterator[Job]:
         yield replace(test_job(program, "run", f"{TEST} --test {program}"), cores=CORES)
     for program, parts in IGNORED.items():
         target = f"--lib --package {program.replace('_', '-')}" if "_" in program else f"--test {program}"
+        if program == "pillars":
+            target = "--bin pillars"
         for part in parts.split():
             job = test_job(program, part, f"marked {part} {target}")
             yield from divided(replace(job, name=f"slow {job.name}", cores=CORES), program)

@@ -26,7 +26,9 @@ pub fn write_whole(path: &Path, content: &[u8]) -> io::Result<()> {
 }
 
 fn write_new(beside: &Path, content: &[u8], target: &Path) -> io::Result<()> {
-    let mut file = File::create(beside)?;
+    // What a crash has left under this name could be a link, which must not be written through.
+    let _ = fs::remove_file(beside);
+    let mut file = File::create_new(beside)?;
     file.write_all(content)?;
     file.sync_all()?;
     if let Ok(data) = fs::metadata(target) {

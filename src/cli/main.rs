@@ -14,6 +14,7 @@ mod files;
 mod notebook;
 mod setup;
 mod shell;
+mod update;
 
 use std::process::ExitCode;
 
@@ -38,6 +39,7 @@ struct Program {
 enum Command {
     Lab(lab::Lab),
     Chapters(chapters::Chapters),
+    Update(commands::update::Update),
     New(course::New),
     Run(run::Run),
     Check(check::Check),
@@ -70,6 +72,7 @@ fn main() -> ExitCode {
     let result = match Program::parse().command {
         Command::Lab(lab) => lab.run(),
         Command::Chapters(chapters) => chapters.run(),
+        Command::Update(update) => update.run(),
         Command::New(course) => course.run(),
         Command::Run(run) => run.run(),
         Command::Check(check) => check.run(),

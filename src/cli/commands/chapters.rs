@@ -4,20 +4,21 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use anyhow::{Result, anyhow, bail};
+use anyhow::{Result, anyhow, bail, ensure};
 use clap::{Args, ValueEnum};
 use pillars_prebuild::source_root;
-use serde_json::{Value, json};
 
+use crate::commands::update::announce;
 use crate::files::{hint, write_whole};
-use crate::notebook::document::Document;
-use crate::notebook::spoilers;
+use crate::update::folder::Folder;
+use crate::update::offer::{Edition, Offer, beside, deck_paths};
+use crate::update::record::{self, Record, Source};
 
 /// Copy the chapters without their results, for VS Code, GitHub and other viewers
 ///
 /// Most viewers show the cells that JupyterLab keeps collapsed. So the copy has no outputs, the explanations of predictions
 /// are folded, and the titles and claims that state their results are in the subfolder `spoilers`. When you run the copy,
-/// it shows what the original shows. No file is overwritten.
+/// it shows what the original shows. No file is overwritten: `pillars update` brings a copy up to date.
 #[derive(Args)]
 pub struct Chapters {
     /// The folder for the copy; it is created if it does not exist
@@ -49,13 +50,10 @@ impl Solutions {
             Self::All => &[],
         }
     }
-}
 
-/// What a copy of a notebook contains. No copy has execution counts, which would say that its cells have run.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Edition {
-    WithResults,
-    WithoutResults,
+    fn leaves_out(self, name: &str) -> bool {
+        self.left_out().iter().any(|path| Path::new(name).starts_with(path))
+    }
 }
 
 /// How many notebooks were copied, and how many were there already.
@@ -65,11 +63,6 @@ pub struct Count {
     kept: usize,
 }
 
-/// The assignments contain their solutions, so lecturers copy them themselves. The picture shows results. The configuration
-/// for lectures works only in its place. A notebook brings its own files from `slides` and `broken`.
-const LEFT_OUT: [&str; 6] =
-    ["exercises", "01-queueing.png", "slides", "broken", "lectures", ".ipynb_checkpoints"];
-
 impl Chapters {
     pub fn run(self) -> Result<ExitCode> {
         let edition =
@@ -78,12 +71,11 @@ impl Chapters {
         let Count { copied, kept } = copy_with(&originals()?, &folder, edition, self.solutions)?;
         told!("notebooks copied to {}: {copied}", folder.display());
         if kept > 0 {
-            told!(
-                "notebooks that were there already and are unchanged: {kept}; for a fresh copy, rename yours or choose another folder"
-            );
+            told!("notebooks that were there already and are unchanged: {kept}");
         }
+        announce(&folder);
         let left_out = self.solutions.left_out().iter().map(|name| folder.join(name));
-        for path in left_out.filter(|path| is_taken(path)) {
+        for path in left_out.filter(|path| path.symlink_metadata().is_ok()) {
             told!(
                 "{} was there already and has solutions: remove it before you hand out the folder",
                 path.display()
@@ -105,6 +97,18 @@ pub fn originals() -> Result<PathBuf> {
     Ok(folder)
 }
 
+/// The chapters in the form that an existing copy has them.
+pub fn offer_for(folder: &Folder, originals: &Path) -> Result<Offer> {
+    let edition =
+        if folder.has("spoilers") { Edition::WithoutResults } else { Edition::WithResults };
+    // A lecturer may hand out the solved steps one by one, so a copy of the project gets no further ones.
+    let is_withheld = |name: &str| {
+        let is_extra = folder.has("store") || Solutions::Loaded.leaves_out(name);
+        Solutions::None.leaves_out(name) && is_extra && !folder.has(name)
+    };
+    Offer::chapters(originals, edition, is_withheld)
+}
+
 /// Copies the files that do not exist yet, so that the reader's changes are kept.
 pub fn copy(originals: &Path, folder: &Path, edition: Edition) -> Result<Count> {
     copy_with(originals, folder, edition, Solutions::Loaded)
@@ -122,12 +126,11 @@ fn copy_with(
             folder.display()
         );
     }
-    let mut count = Count::default();
-    copy_missing(originals, folder, edition, solutions, &mut count).map_err(|error| {
+    let offer = Offer::chapters(originals, edition, |name| solutions.leaves_out(name))?;
+    copy_missing(&offer, &Folder::new(folder)).map_err(|error| {
         let hint = error.downcast_ref().map_or("", hint);
         anyhow!("cannot copy the chapters to {}: {error:#}{hint}", folder.display())
-    })?;
-    Ok(count)
+    })
 }
 
 /// Whether `folder`, which need not exist yet, is inside `other`.
@@ -138,103 +141,55 @@ fn is_below(folder: &Path, other: &Path) -> bool {
         .is_some_and(|other| there.starts_with(&other) && folder.canonicalize().ok() != Some(other))
 }
 
-fn copy_missing(
-    from: &Path,
-    to: &Path,
-    edition: Edition,
-    solutions: Solutions,
-    count: &mut Count,
-) -> Result<()> {
-    if is_taken(to) && !to.is_dir() {
-        bail!("{} is not a folder; rename it or choose another folder", to.display());
-    }
-    fs::create_dir_all(to)?;
-    for entry in fs::read_dir(from)? {
-        let entry = entry?;
-        let (entry, target) = (entry.path(), to.join(entry.file_name()));
-        let is_notebook = entry.extension().is_some_and(|extension| extension == "ipynb");
-        if LEFT_OUT.iter().chain(solutions.left_out()).any(|name| entry.ends_with(name)) {
-            continue;
-        } else if entry.is_dir() {
-            copy_missing(&entry, &target, edition, solutions, count)?;
-        } else if is_taken(&target) {
-            count.kept += usize::from(is_notebook);
-        } else if is_notebook {
-            if edition == Edition::WithResults {
-                copy_deck(&entry, to)?;
-            }
-            copy_notebook(&entry, &target, edition)?;
-            count.copied += 1;
-        } else {
-            write_whole(&target, &fs::read(&entry)?)?;
+fn copy_missing(offer: &Offer, folder: &Folder) -> Result<Count> {
+    // A damaged record stays for `pillars update` to report. It must not keep a student from reading.
+    let before = Record::read(folder).ok();
+    let mut record = before.clone().unwrap_or_default();
+    ensure!(
+        record.source == Source::Pillars,
+        "it is a copy of a lecturer's course; choose another folder"
+    );
+
+    // The slides would not fit a chapter that is kept.
+    let is_notebook = |path: &str| path.ends_with(".ipynb");
+    let kept: Vec<_> =
+        offer.files.keys().filter(|path| is_notebook(path) && folder.has(path)).collect();
+    let decks: Vec<String> = kept.iter().flat_map(|path| deck_paths(path)).collect();
+    let mut missing: Vec<_> =
+        offer.files.iter().filter(|(path, _)| !folder.has(path) && !decks.contains(path)).collect();
+    // A notebook comes after the files that it needs, so that an interrupted copy leaves none that cannot run.
+    missing.sort_by_key(|(path, _)| is_notebook(path));
+
+    let mut count = Count { copied: 0, kept: kept.len() };
+    for (path, offered) in missing {
+        let fresh = offered.fresh(offer.edition)?;
+        for (name, text) in &fresh.spoilers {
+            write_if_missing(folder, &beside(path, name), text.as_bytes())?;
         }
+        write_if_missing(folder, path, &fresh.bytes)?;
+        record.files.insert(path.clone(), offered.entry(fresh.version));
+        count.copied += usize::from(is_notebook(path));
+    }
+    if before.is_some_and(|before| before != record) {
+        folder.write(record::FILE, &record.bytes())?;
+    }
+    Ok(count)
+}
+
+/// Unlike an update, this may follow a link to a folder, since it replaces nothing.
+fn write_if_missing(folder: &Folder, path: &str, bytes: &[u8]) -> Result<()> {
+    let place = folder.root().join(path);
+    let is_obstacle = |it: &&Path| it.symlink_metadata().is_ok() && !it.is_dir();
+    if let Some(file) = place.ancestors().skip(1).find(is_obstacle) {
+        bail!("{} is not a folder; rename it or choose another folder", file.display());
+    }
+    if !folder.has(path) {
+        fs::create_dir_all(place.with_file_name(""))?;
+        write_whole(&place, bytes)?;
     }
     Ok(())
 }
 
-/// Unlike `Path::exists`, this counts a symbolic link whose target is missing.
-fn is_taken(path: &Path) -> bool {
-    path.symlink_metadata().is_ok()
-}
-
-/// If a notebook has slides: their text, and the runs with a deleted line that they may show. The paths are relative to
-/// the notebook's folder.
-pub fn deck_of(notebook: &Path) -> Vec<String> {
-    let name = notebook.file_stem().unwrap_or_default().display();
-    let files = [format!("slides/{name}.md"), format!("broken/{name}.json")];
-    files.into_iter().take_while(|file| notebook.with_file_name(file).is_file()).collect()
-}
-
-fn copy_deck(notebook: &Path, folder: &Path) -> Result<()> {
-    for name in deck_of(notebook) {
-        let copy = folder.join(&name);
-        if !is_taken(&copy) {
-            fs::create_dir_all(copy.with_file_name(""))?;
-            write_whole(&copy, &fs::read(notebook.with_file_name(name))?)?;
-        }
-    }
-    Ok(())
-}
-
-fn copy_notebook(from: &Path, to: &Path, edition: Edition) -> Result<()> {
-    let mut notebook = match Document::open(from) {
-        // A checkout may have notebooks for other kernels.
-        Err(_) if edition == Edition::WithResults => return Ok(write_whole(to, &fs::read(from)?)?),
-        other => other?,
-    };
-    as_not_run(&mut notebook, edition);
-    if edition == Edition::WithoutResults {
-        // These files come first, so that an interrupted copy leaves no notebook that cannot run.
-        for (name, text) in spoilers::conceal(notebook.cells_mut()) {
-            let path = to.with_file_name("").join(name);
-            if let Some(folder) = path.parent().filter(|_| !is_taken(&path)) {
-                fs::create_dir_all(folder)?;
-                write_whole(&path, text.as_bytes())?;
-            }
-        }
-    }
-    Ok(write_whole(to, &notebook.bytes()?)?)
-}
-
-/// The bytes of the copy that `pillars lab` makes of a notebook.
-pub fn with_results(path: &Path, text: &str) -> Result<Vec<u8>> {
-    let mut notebook = Document::parse(path, text)?;
-    as_not_run(&mut notebook, Edition::WithResults);
-    notebook.bytes()
-}
-
-fn as_not_run(notebook: &mut Document, edition: Edition) {
-    for cell in notebook.cells_mut().iter_mut().filter(|cell| cell["cell_type"] == "code") {
-        cell["execution_count"] = Value::Null;
-        if edition == Edition::WithoutResults {
-            cell["outputs"] = json!([]);
-        }
-        let outputs = cell["outputs"].as_array_mut().into_iter().flatten();
-        outputs
-            .filter_map(|output| output.get_mut("execution_count"))
-            .for_each(|count| *count = Value::Null);
-    }
-}
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -14,9 +14,14 @@ use std::process::ExitCode;
 use anyhow::{Context as _, Result, anyhow, bail};
 use clap::Args;
 
+use crate::commands::update::announce;
 use crate::files::hint;
+use crate::update::folder::Folder;
+use crate::update::lecturer::{FIRST, README, SCRIPT, TEMPLATES};
+use crate::update::offer::{Edition, Offered};
+use crate::update::record::{self, Record};
 use pin::{Origin, Pin};
-pub use pinned::Pinned;
+pub use pinned::{Pinned, advice_on_pin};
 
 /// Start a repository for a course of your own
 ///
@@ -39,7 +44,6 @@ pub struct New {
 }
 
 const REQUIREMENTS: &str = "pillars-requirements.txt";
-const SCRIPT: &str = "publish.py";
 
 /// Files that take effect line by line. If the lecturer has one already, it needs these lines.
 const LISTS: [(&str, &str); 2] = [
@@ -47,24 +51,22 @@ const LISTS: [(&str, &str); 2] = [
     (".gitignore", "/.pillars\n/site\n/wheels\n.ipynb_checkpoints\n*.slides.html\n"),
 ];
 
-/// Files that are the same in every course.
-const FIXED: [(&str, &str); 4] = [
-    ("PUBLISHING.md", include_str!("course/PUBLISHING.md")),
-    (SCRIPT, include_str!("course/publish.py")),
-    (".github/workflows/publish.yml", include_str!("course/publish.yml")),
-    (".github/workflows/nightly.yml", include_str!("course/nightly.yml")),
-];
-
 /// A file of the course.
 struct File {
     /// Its path in the course's folder.
     name: PathBuf,
     content: Vec<u8>,
+    /// Its name in Pillars, if `pillars update` looks after it.
+    origin: Option<String>,
 }
 
 impl File {
     fn new(name: impl Into<PathBuf>, content: impl Into<Vec<u8>>) -> Self {
-        Self { name: name.into(), content: content.into() }
+        Self { name: name.into(), content: content.into(), origin: None }
+    }
+
+    fn copy_of(origin: &str, name: &str, content: impl Into<Vec<u8>>) -> Self {
+        Self { origin: Some(origin.to_owned()), ..Self::new(name, content) }
     }
 }
 
@@ -82,12 +84,7 @@ impl New {
         let pin = if is_pinned { None } else { Some(self.origin.pin()?) };
         let mut files = self.files(&folder)?;
         files.extend(pin.iter().map(|pin| File::new(REQUIREMENTS, pin.requirements())));
-        for file in &files {
-            write_if_missing(&folder, file).map_err(|error| {
-                let path = folder.join(&file.name);
-                anyhow!("cannot write {}: {error}{}", path.display(), hint(&error))
-            })?;
-        }
+        write_and_record(&folder, files)?;
         match &pin {
             Some(Pin::Wheels { folder: wheels, .. }) => {
                 link_wheels(wheels, &folder.join("wheels"))?
@@ -99,7 +96,11 @@ impl New {
         }
         pinned::offer(&folder)?;
         git::prepare(&folder);
-        told!("the course is in {}: run ./{SCRIPT} there, and read README.md", folder.display());
+        announce(&folder);
+        told!(
+            "the course is in {}: run ./{SCRIPT} there, and read PUBLISHING.md",
+            folder.display()
+        );
         Ok(ExitCode::SUCCESS)
     }
 
@@ -113,20 +114,43 @@ impl New {
         if title.is_empty() {
             bail!("the title is empty: give --title some words");
         }
-        let readme = format!("# {}\n\n{}", title.join(" "), include_str!("course/README.md"));
-        let mut files = vec![File::new("README.md", readme)];
-        files.extend(LISTS.iter().chain(&FIXED).map(|(name, text)| File::new(name, *text)));
-        // A lecturer who has renamed the first notebook does not want it again.
-        if !folder.join(SCRIPT).exists() {
-            files.push(File::new("notebooks/00-first.ipynb", include_str!("course/first.ipynb")));
+        let mut files = Vec::from(LISTS.map(|(name, lines)| File::new(name, lines)));
+        for (path, origin, text) in TEMPLATES {
+            match path {
+                README => files.push(File::new(path, format!("# {}\n\n{text}", title.join(" ")))),
+                // A lecturer who has renamed the first notebook does not want it again.
+                FIRST if folder.join(SCRIPT).exists() => {}
+                _ => files.push(File::copy_of(origin, path, text)),
+            }
         }
         files.extend(chosen::files(&self.chapters, folder)?);
         Ok(files)
     }
 }
 
-/// Writes a new file, or says how the lecturer's own file of that name differs.
-fn write_if_missing(folder: &Path, file: &File) -> io::Result<()> {
+/// Writes the files that are missing, and records what they were made from.
+fn write_and_record(root: &Path, files: Vec<File>) -> Result<()> {
+    let folder = Folder::new(root);
+    let before = Record::read(&folder)?;
+    let mut record = before.clone();
+    for file in files {
+        let is_written = write_if_missing(root, &file).map_err(|error| {
+            anyhow!("cannot write {}: {error}{}", root.join(&file.name).display(), hint(&error))
+        })?;
+        if let Some(origin) = file.origin.filter(|_| is_written) {
+            let offered = Offered::new(&origin, file.content);
+            let entry = offered.entry(offered.fresh(Edition::Original)?.version);
+            record.files.insert(file.name.to_string_lossy().into_owned(), entry);
+        }
+    }
+    if record != before {
+        folder.write(record::FILE, &record.bytes())?;
+    }
+    Ok(())
+}
+
+/// Writes a new file, or says how the lecturer's own file of that name differs. Returns whether it has written.
+fn write_if_missing(folder: &Path, file: &File) -> io::Result<bool> {
     let path = folder.join(&file.name);
     fs::create_dir_all(path.parent().unwrap_or(folder))?;
     match fs::File::create_new(&path) {
@@ -136,11 +160,11 @@ fn write_if_missing(folder: &Path, file: &File) -> io::Result<()> {
             if file.name == Path::new(SCRIPT) {
                 pillars_unix::make_executable(&path)?;
             }
-            Ok(())
+            Ok(true)
         }
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
             report_kept(file, &fs::read(&path).unwrap_or_default());
-            Ok(())
+            Ok(false)
         }
         Err(error) => Err(error),
     }

@@ -10,11 +10,14 @@ use clap::Args;
 use pillars_prebuild::{came_with_program, source_root};
 
 use crate::commands::background;
-use crate::commands::chapters::{self, Edition};
 use crate::commands::kernel::Engine;
+use crate::commands::{chapters, update};
 use crate::setup::kernel_spec::{self, Owner, Selection};
 use crate::setup::{jupyterlab, python, trust};
 use crate::shell::for_shell;
+use crate::update::folder::Folder;
+use crate::update::offer::Edition;
+use crate::update::record::{Record, Source};
 
 /// Set up what is missing and open the chapters in JupyterLab
 ///
@@ -59,6 +62,7 @@ impl Lab {
                 "the pictures of a chapter will move only after you run their cells, because it cannot be signed: {error:#}"
             );
         }
+        update::announce(&notebooks);
         let is_wsl = env::var_os("WSL_DISTRO_NAME").is_some_and(|name| !name.is_empty());
         jupyter.args(self.options(&notebooks, is_wsl));
         told!("opening JupyterLab; press Ctrl-C to stop it");
@@ -97,7 +101,10 @@ impl Lab {
                 .join(CHAPTERS),
             None => return Ok(originals),
         };
-        chapters::copy(&originals, &folder, Edition::WithResults)?;
+        // The copy of a lecturer's course has the chapters that she has chosen.
+        if !Record::read(&Folder::new(&folder)).is_ok_and(|it| it.source == Source::Course) {
+            chapters::copy(&originals, &folder, Edition::WithResults)?;
+        }
         Ok(folder)
     }
 }

@@ -22,3 +22,4 @@ pub mod run;
 pub mod run_files;
 pub mod text;
 pub mod uninstall;
+pub mod update;

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use crate::files::{hint, write_whole};
 
 /// The field of a notebook's metadata that names its [`Environment`].
-const ENVIRONMENT: &str = "pillars";
+pub const ENVIRONMENT: &str = "pillars";
 
 /// A notebook of format 4.
 #[derive(Debug)]
@@ -44,6 +44,13 @@ impl Document {
 
     /// Reads a notebook from the text of its file; `path` is for messages.
     pub fn parse(path: &Path, text: &str) -> Result<Self> {
+        let notebook = Self::parse_for_any_kernel(path, text)?;
+        check_kernel(&notebook.root).with_context(|| format!("cannot run {}", path.display()))?;
+        Ok(notebook)
+    }
+
+    /// Reads a notebook that need not run.
+    pub fn parse_for_any_kernel(path: &Path, text: &str) -> Result<Self> {
         let name = path.display();
         let mut root = non_finite::parse(text).map_err(|error| {
             anyhow!("{name} is not a valid notebook: {}", non_finite::fault(&error))
@@ -55,19 +62,23 @@ impl Document {
                 "{name} is not a valid notebook: {error}; open it in JupyterLab and save it again"
             )
         })?;
-        check_kernel(&root).with_context(|| format!("cannot run {name}"))?;
         join_lines(&mut root);
         Ok(Self { path: path.to_owned(), variables: vec![], root, text: text.to_owned() })
     }
 
     /// A copy, to run the notebook again.
     pub fn again(&self) -> Self {
-        Self {
-            path: self.path.clone(),
-            variables: vec![],
-            root: self.root.clone(),
-            text: self.text.clone(),
-        }
+        self.with_root(self.root.clone())
+    }
+
+    /// The whole notebook. Each source and text is one string, not a list of lines.
+    pub fn root(&self) -> &Value {
+        &self.root
+    }
+
+    /// Another content for the same file.
+    pub fn with_root(&self, root: Value) -> Self {
+        Self { path: self.path.clone(), variables: vec![], root, text: self.text.clone() }
     }
 
     /// A copy with other cells, to run and not to save.
@@ -171,7 +182,7 @@ fn check_version(root: &Value) -> Result<()> {
 }
 
 /// The minor version of the format from which on cells have ids.
-const WITH_IDS: i64 = 5;
+pub const WITH_IDS: i64 = 5;
 
 /// Checks the parts of a notebook that a run depends on. In outputs and metadata, Jupyter accepts almost anything.
 fn check_structure(root: &Value) -> Result<()> {

@@ -25,8 +25,10 @@ def says_private(tag: str) -> bool:
 
 
 def is_private(cell: Any) -> bool:
-    """Whether a cell has the tag. `separated` gives it to every private part."""
-    return any(says_private(str(tag)) for tag in cell.metadata.get("tags", []))
+    """Whether a cell has the tag. `separated` gives it to every private part.
+
+    The new version of a cell, which `pillars update` shows below the user's own, is never public either."""
+    return any(says_private(str(tag)) or tag == "new-version" for tag in cell.metadata.get("tags", []))
 
 
 def public_text(text: str) -> str:

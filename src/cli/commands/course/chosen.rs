@@ -1,12 +1,14 @@
 //! The chapters that a lecturer has named, with their slides, the data that they read and the code that they load.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Result, bail};
 
 use super::File;
-use crate::commands::chapters::{deck_of, originals};
+use crate::commands::chapters::originals;
+use crate::update::lecturer::{NOTEBOOKS, companions};
+use crate::update::offer::{Offered, deck_of};
 
 /// The files for the folder `notebooks` of a course. A name may also be a list with commas.
 pub fn files(names: &[String], course: &Path) -> Result<Vec<File>> {
@@ -16,43 +18,32 @@ pub fn files(names: &[String], course: &Path) -> Result<Vec<File>> {
         return Ok(vec![]);
     }
     let folder = originals()?;
-    let all = entries(&folder)?;
-    let stems: Vec<&str> =
-        all.iter().filter_map(|path| path.file_name()?.to_str()?.strip_suffix(".ipynb")).collect();
-    let mut paths = vec![];
+    let entries = fs::read_dir(&folder)?.flatten();
+    let mut all: Vec<String> = entries.filter_map(|it| it.file_name().into_string().ok()).collect();
+    all.sort();
+    let stems: Vec<&str> = all.iter().filter_map(|name| name.strip_suffix(".ipynb")).collect();
+
+    let mut wanted = vec![];
     for name in names {
-        let chapter = folder.join(format!("{}.ipynb", chapter(name, &stems)?));
-        let text = fs::read_to_string(&chapter)?;
-        let is_named = |path: &PathBuf| {
-            path.strip_prefix(&folder).is_ok_and(|name| text.contains(&*name.to_string_lossy()))
-        };
-        for data in entries(&folder.join("data"))?.into_iter().filter(is_named) {
-            paths.extend(entries(&data)?);
-        }
-        paths.extend(entries(&folder.join("shared"))?.into_iter().filter(is_named));
+        let chapter = Offered::read(&folder, &format!("{}.ipynb", chapter(name, &stems)?))?;
+        wanted.extend(companions(&folder, &chapter.bytes)?);
         // The slides would not fit another version of the chapter.
-        let kept = fs::read(course.join("notebooks").join(chapter.strip_prefix(&folder)?)).ok();
-        if kept.is_none_or(|kept| kept == text.as_bytes()) {
-            paths.extend(deck_of(&chapter).iter().map(|name| folder.join(name)));
+        let kept = fs::read(course.join(NOTEBOOKS).join(&chapter.name)).ok();
+        if kept.is_none_or(|kept| kept == chapter.bytes) {
+            wanted.extend(deck_of(&folder, &chapter.name));
         }
-        paths.push(chapter);
+        wanted.push(chapter.name);
     }
-    paths.sort();
-    paths.dedup();
+    wanted.sort();
+    wanted.dedup();
+
     let licence = fs::read(folder.with_file_name("LICENSE"))?;
     let mut files = vec![File::new("notebooks/LICENSE-pillars.txt", licence)];
-    for path in paths {
-        let name = Path::new("notebooks").join(path.strip_prefix(&folder)?);
-        files.push(File::new(name, fs::read(&path)?));
+    for name in wanted {
+        let content = Offered::read(&folder, &name)?.bytes;
+        files.push(File::copy_of(&name, &format!("{NOTEBOOKS}{name}"), content));
     }
     Ok(files)
-}
-
-fn entries(folder: &Path) -> Result<Vec<PathBuf>> {
-    let entries = fs::read_dir(folder).with_context(|| format!("cannot read {}", folder.display()));
-    let mut paths: Vec<_> = entries?.flatten().map(|entry| entry.path()).collect();
-    paths.sort();
-    Ok(paths)
 }
 
 /// The one of `stems` that is meant: `07a-replicated-log` may be called `7a`, `replicated-log`, or by its file.

@@ -11,7 +11,7 @@ use crate::setup::python;
 pub fn prepare(folder: &Path) {
     if let Err(error) = try_to_prepare(folder) {
         told!(
-            "the course is no repository yet ({error:#}): run `git init` in it, and see README.md for readable diffs"
+            "the course is no repository yet ({error:#}): run `git init` in it, and see PUBLISHING.md for readable diffs"
         );
     }
 }

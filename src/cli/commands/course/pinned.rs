@@ -7,6 +7,7 @@ use std::process::ExitCode;
 use anyhow::{Context as _, Result};
 use clap::Args;
 
+use super::REQUIREMENTS;
 use super::clone::{Checkout, is_compiled};
 use super::pin::Pin;
 use crate::setup::{python, tools};
@@ -45,6 +46,17 @@ fn difference(pinned: &str, program: &Path) -> Option<&'static str> {
     } else {
         None
     }
+}
+
+/// What to tell a lecturer whose chapters are now from this program, if her course still runs with another one.
+pub fn advice_on_pin(course: &Path) -> Option<String> {
+    let pinned = fs::read_to_string(course.join(REQUIREMENTS)).ok()?;
+    let ours = Pin::of_this_program()?.ok()?.requirements();
+    (versions(&ours) != versions(&pinned)).then(|| {
+        format!(
+            "{REQUIREMENTS} pins another version of Pillars: to publish with this one, delete that file and the link `wheels`, and run `pillars new .` in the course"
+        )
+    })
 }
 
 /// The lines that say what is installed. A commit is the same from every address.

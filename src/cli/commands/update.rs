@@ -1,0 +1,235 @@
+//! `pillars update`: merges a newer version into a copy. The merge itself is in `crate::update`.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use anyhow::{Result, bail, ensure};
+use clap::Args;
+
+use crate::commands::chapters::{self, originals};
+use crate::commands::course;
+use crate::course_archive;
+use crate::setup::trust;
+use crate::shell::for_shell;
+use crate::update::backup::{self, Backup, State};
+use crate::update::folder::Folder;
+use crate::update::offer::Offer;
+use crate::update::plan::Plan;
+use crate::update::record::{self, Record, Source};
+use crate::update::{lecturer, report, undo};
+
+/// Merge the newest chapters, or a lecturer's course, into a copy, and keep your changes
+///
+/// Cells that you have not touched are updated, added or removed. Your edits, answers and own cells stay. If both sides
+/// have changed a cell, your text stays in effect, and the new version is shown below it. Shared code, data and decks
+/// follow their chapters. No file is deleted, and the files as they were are kept in `.pillars-updates`. Close the
+/// notebooks first.
+#[derive(Args)]
+pub struct Update {
+    /// A copy of the chapters, or a course from `pillars new`. If the folder does not exist, it becomes a new copy
+    #[arg(value_name = "DIR")]
+    folder: PathBuf,
+    /// Take the notebooks from a lecturer's course: its folder, or the archive that its site offers
+    #[arg(long, value_name = "COURSE")]
+    from: Option<PathBuf>,
+    /// Say what would change, and write nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Print one line if there is an update and nothing otherwise, and write nothing
+    #[arg(long, conflicts_with = "dry_run")]
+    check: bool,
+    /// Take the latest update back; what you have written since then stays
+    #[arg(long, conflicts_with_all = ["from", "dry_run", "check"])]
+    undo: bool,
+}
+
+impl Update {
+    pub fn run(self) -> Result<ExitCode> {
+        let folder = locate(&self.folder, self.from.is_some())?;
+        if self.undo {
+            return take_back(&folder);
+        }
+
+        // All that can be refused is refused before the first file is written.
+        let mut record = Record::read(&folder)?;
+        let mut offer = self.offer(&folder, &record)?;
+        let command = self.command(&folder);
+        if self.check {
+            let notice = report::notice(&Plan::make(&folder, &offer, &record)?, &command);
+            notice.inspect(|line| println!("{line}"));
+            return Ok(ExitCode::SUCCESS);
+        }
+
+        let _lock = (!self.dry_run).then(|| backup::lock(&folder)).transpose()?;
+        // An interrupted update starts again from the beginning, so that one backup and one report cover all of it.
+        if let Some(begun) = Backup::latest(&folder, State::Begun).filter(|_| !self.dry_run) {
+            undo::undo(&begun, State::Begun)?;
+            record = Record::read(&folder)?;
+            offer = self.offer(&folder, &record)?;
+        }
+
+        let plan = Plan::make(&folder, &offer, &record)?;
+        let backup = Backup::next(&folder);
+        let obsolete = report::obsolete(&folder, &offer, &record, &originals()?);
+        let lines = report::lines(&plan, &obsolete, &backup);
+        if !self.dry_run {
+            carry_out(&plan, &backup, &lines)?;
+        }
+        lines.iter().for_each(|line| println!("{line}"));
+        println!("{}", self.conclusion(&plan, &backup));
+
+        if lecturer::is_course(folder.root()) {
+            course::advice_on_pin(folder.root()).inspect(|advice| println!("{advice}"));
+        }
+        if !self.dry_run
+            && let Err(error) = trust::sign_if_possible(folder.root())
+        {
+            told!(
+                "the pictures of a chapter will move only after you run their cells, because it cannot be signed: {error:#}"
+            );
+        }
+        Ok(if plan.skipped.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    }
+
+    fn offer(&self, folder: &Folder, record: &Record) -> Result<Offer> {
+        let Some(from) = &self.from else { return own_offer(folder, record) };
+        let (source, copy) = (from.canonicalize().ok(), resolved(folder.root()));
+        let published =
+            source.map(|it| if lecturer::is_course(&it) { it.join("notebooks") } else { it });
+        ensure!(
+            !lecturer::is_course(folder.root())
+                && !published.is_some_and(|it| copy.starts_with(it)),
+            "{} is a lecturer's own course, or inside one: name another folder for the students' copy",
+            folder.root().display()
+        );
+        Ok(Offer::course(course_archive::read(from)?))
+    }
+
+    fn command(&self, folder: &Folder) -> String {
+        let from = self.from.as_ref().map(|from| format!(" --from {}", for_shell(from)));
+        format!("pillars update {}{}", for_shell(folder.root()), from.unwrap_or_default())
+    }
+
+    fn conclusion(&self, plan: &Plan, backup: &Backup<'_>) -> String {
+        let root = backup.folder.root();
+        let name = root.display();
+        if plan.is_empty() && plan.skipped.is_empty() {
+            format!("{name} is up to date")
+        } else if self.dry_run {
+            format!(
+                "this was a preview, and nothing has changed: run `{}` to update",
+                self.command(backup.folder)
+            )
+        } else if plan.is_empty() {
+            format!("nothing else in {name} needs an update")
+        } else if plan.visible().all(|(_, change)| change.old.is_none()) {
+            format!("the notebooks are in {name}: `pillars lab {}` opens them", for_shell(root))
+        } else {
+            format!(
+                "{name} is updated, and the earlier files are in {}: `pillars update {} --undo` brings them back",
+                backup.path("old"),
+                for_shell(root)
+            )
+        }
+    }
+}
+
+fn carry_out(plan: &Plan, backup: &Backup<'_>, report: &[String]) -> Result<()> {
+    if !plan.is_empty() {
+        return backup.apply(plan, &(report.join("\n") + "\n"));
+    }
+    // A copy without a record may be up to date. Then it only gets one, and there is nothing to undo.
+    plan.changes.iter().try_for_each(|(path, change)| backup.folder.write(path, &change.new))
+}
+
+fn take_back(folder: &Folder) -> Result<ExitCode> {
+    let latest = |state| Backup::latest(folder, state).map(|backup| (backup, state));
+    let Some((backup, state)) = latest(State::Begun).or_else(|| latest(State::Finished)) else {
+        bail!("{} has no update to take back: check the path", folder.root().display());
+    };
+    let _lock = backup::lock(folder)?;
+    undo::undo(&backup, state)?.iter().for_each(|remark| println!("{remark}"));
+    println!("the update of {} is taken back", folder.root().display());
+    Ok(ExitCode::SUCCESS)
+}
+
+/// The folder that has the copy's record, or will have it.
+fn locate(named: &Path, is_for_course: bool) -> Result<Folder> {
+    let mut root = std::path::absolute(named)?.components().collect::<PathBuf>();
+    if let Some(file) = root.ancestors().find(|path| path.is_file()) {
+        bail!("{} is a file: name the folder that has the notebooks", file.display());
+    }
+    let whole = resolved(&root);
+    let parent =
+        whole.parent().filter(|it| whole.ends_with("notebooks") && lecturer::is_course(it));
+    if let Some(course) = parent {
+        root = course.to_owned();
+    } else if root.join("Cargo.toml").is_file()
+        && root.join("kernel-spec").is_dir()
+        && !is_for_course
+    {
+        root.push("notebooks");
+    }
+
+    // In a clone the copy and its source are the same files, and `git pull` cannot merge notebooks.
+    let originals = resolved(&originals()?);
+    ensure!(
+        !resolved(&root).starts_with(&originals),
+        "{} has the chapters of this installation itself; if you have worked there, copy the folder with `cp -R {} ~/pillars-chapters`, run `git stash` and `git pull`, and then update that copy",
+        originals.display(),
+        for_shell(&originals)
+    );
+    Ok(Folder::new(root))
+}
+
+/// A path without links, of which the end need not exist yet.
+fn resolved(path: &Path) -> PathBuf {
+    let whole =
+        |there: &Path| Some(there.canonicalize().ok()?.join(path.strip_prefix(there).ok()?));
+    path.ancestors().find_map(whole).unwrap_or_else(|| path.to_owned())
+}
+
+/// What this program offers to a copy of its chapters, or to a course.
+fn own_offer(folder: &Folder, record: &Record) -> Result<Offer> {
+    let (root, originals) = (folder.root(), originals()?);
+    ensure!(
+        record.source == Source::Pillars,
+        "{} is a copy of a lecturer's course: add `--from` with the newest archive from the course's site, or with its folder",
+        root.display()
+    );
+    if let Some(version) = record.newer_program() {
+        bail!(
+            "{} is from Pillars {version}, which is newer than this program: upgrade Pillars",
+            root.display()
+        );
+    }
+    if lecturer::is_course(root) {
+        return lecturer::offer(folder, record, &originals);
+    }
+
+    let offer = chapters::offer_for(folder, &originals)?;
+    let mut entries = fs::read_dir(root).into_iter().flatten().flatten();
+    let is_empty = entries.all(|entry| entry.file_name().to_string_lossy().starts_with('.'));
+    ensure!(
+        is_empty || folder.has(record::FILE) || offer.files.keys().any(|path| folder.has(path)),
+        "{} has other files and none of the chapters: name the folder of your copy, or a new folder",
+        root.display()
+    );
+    Ok(offer)
+}
+
+/// For other commands: says in one line that the folder can be updated. It writes nothing, and says nothing about a
+/// folder that is no copy.
+pub fn announce(named: &Path) {
+    let notice = || {
+        let folder = locate(named, false).ok()?;
+        let record = Record::read(&folder).ok()?;
+        let mut offer = own_offer(&folder, &record).ok()?;
+        // A file that is missing is no news: the user may have deleted it, or have taken only a chapter or two.
+        offer.files.retain(|path, _| folder.has(path));
+        let plan = Plan::make(&folder, &offer, &record).ok()?;
+        report::notice(&plan, &format!("pillars update {}", for_shell(folder.root())))
+    };
+    notice().inspect(|line| told!("{line}"));
+}

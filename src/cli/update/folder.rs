@@ -1,0 +1,102 @@
+//! The folder of a copy. Paths are relative to it and have `/`. No link below it is followed, since it could lead outside.
+
+use std::fs;
+use std::io;
+use std::path::{Component, Path, PathBuf};
+
+use anyhow::{Result, anyhow, bail, ensure};
+
+use crate::files::{hint, write_whole};
+
+pub struct Folder(PathBuf);
+
+impl Folder {
+    pub fn new(root: impl Into<PathBuf>) -> Self {
+        Self(root.into())
+    }
+
+    pub fn root(&self) -> &Path {
+        &self.0
+    }
+
+    /// Whether there is anything of this name, even a link whose target is missing.
+    pub fn has(&self, path: &str) -> bool {
+        self.0.join(path).symlink_metadata().is_ok()
+    }
+
+    /// Where a file is, or would be.
+    pub fn place(&self, path: &str) -> Result<PathBuf> {
+        let (mut place, whole) = (self.0.clone(), self.0.join(path));
+        for part in Path::new(path).components() {
+            ensure!(
+                matches!(part, Component::Normal(_)),
+                "{path:?} is no path inside {}",
+                self.0.display()
+            );
+            place.push(part);
+            let Ok(found) = place.symlink_metadata() else { continue };
+            let name = place.display();
+            if found.is_symlink() {
+                bail!(
+                    "{name} is a link, which an update does not follow: replace it by a copy of its target"
+                );
+            } else if place == whole && !found.is_file() {
+                bail!("{name} is not a file: rename it");
+            } else if place != whole && !found.is_dir() {
+                bail!("{name} is not a folder: rename it");
+            }
+        }
+        Ok(place)
+    }
+
+    pub fn read(&self, path: &str) -> Result<Option<Vec<u8>>> {
+        let place = self.place(path)?;
+        match fs::read(&place) {
+            Ok(bytes) => Ok(Some(bytes)),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            Err(error) => bail!("cannot read {}: {error}", place.display()),
+        }
+    }
+
+    pub fn write(&self, path: &str, bytes: &[u8]) -> Result<()> {
+        let place = self.place(path)?;
+        let written =
+            fs::create_dir_all(place.with_file_name("")).and_then(|()| write_whole(&place, bytes));
+        written.map_err(|error| cannot_write(&place, &error))
+    }
+
+    /// Moves a file within the folder. What it replaces passes its permissions on.
+    pub fn rename(&self, from: &str, to: &str) -> Result<()> {
+        let (from, to) = (self.place(from)?, self.place(to)?);
+        if let Ok(replaced) = fs::metadata(&to) {
+            // Some file systems have neither owners nor permissions, so errors are ignored.
+            pillars_unix::give_to_owner_of(&replaced, &from);
+            let _ = fs::set_permissions(&from, replaced.permissions());
+        }
+        let moved = fs::create_dir_all(to.with_file_name("")).and_then(|()| fs::rename(&from, &to));
+        moved.map_err(|error| cannot_write(&to, &error))
+    }
+
+    /// The notebooks in a subfolder and below it, without hidden ones such as checkpoints and backups.
+    pub fn notebooks(&self, below: &str) -> Vec<String> {
+        let mut found = vec![];
+        for entry in fs::read_dir(self.0.join(below)).into_iter().flatten().flatten() {
+            let (Ok(name), Ok(kind)) = (entry.file_name().into_string(), entry.file_type()) else {
+                continue;
+            };
+            if name.starts_with('.') {
+                continue;
+            } else if kind.is_dir() {
+                found.extend(self.notebooks(&format!("{below}{name}/")));
+            } else if kind.is_file() && name.ends_with(".ipynb") {
+                found.push(format!("{below}{name}"));
+            }
+        }
+        found.sort();
+        found
+    }
+}
+
+pub fn cannot_write(place: &Path, error: &io::Error) -> anyhow::Error {
+    anyhow!("cannot write {}: {error}{}", place.display(), hint(error))
+}

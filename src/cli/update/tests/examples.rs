@@ -1,0 +1,149 @@
+//! Small cases with their right results.
+
+use super::*;
+use crate::update::decks::{self, Deck};
+use crate::update::stale;
+
+fn named(ids: &str) -> Vec<Value> {
+    ids.split(' ').map(|id| prose(id, id)).collect()
+}
+
+#[test]
+fn own_and_moved_cells_stay_behind_their_neighbours() {
+    for (ours, theirs, expected) in [
+        ("a b mine c d", "a new b c d", "a new b mine c d"),
+        ("a b mine c d", "a c d", "a mine c d"),
+        ("mine a b c d", "new a b c d", "mine new a b c d"),
+        ("a b mine c d", "c d a b", "c d a b mine"),
+        ("b c d a", "a b new c d", "b new c d a"),
+        ("a c d", "a b c d new", "a c d new"),
+    ] {
+        let (merged, findings) = merge(&named("a b c d"), &named(ours), &named(theirs));
+        assert_eq!((ids(&merged).as_str(), findings), (expected, vec![]), "{ours} with {theirs}");
+    }
+}
+
+#[test]
+fn a_conflict_shows_only_the_latest_new_version() {
+    let version = |text: &str| [prose("a", text), prose("b", "b")];
+    let (first, findings) = merge(&version("old"), &version("mine"), &version("newer"));
+    assert_eq!(findings, [Finding::Conflict("a".into())]);
+    let (second, _) = merge(&version("newer"), &first, &version("newest ```"));
+    assert_eq!(ids(&second), "a new-version-of-a b");
+    assert_eq!(source(&second[0]), "mine");
+    assert!(source(&second[1]).ends_with("````markdown\nnewest ```\n````"));
+    assert_eq!(merge(&version("newest ```"), &second, &version("mine")).0, version("mine"));
+}
+
+#[test]
+fn cells_whose_ids_an_editor_has_replaced_are_recognised() {
+    let ours = [prose("x1", "a\r\n"), prose("x2", "mine"), prose("x3", "b")];
+    let (merged, findings) = merge(&named("a b"), &ours, &[prose("a", "new"), prose("b", "b")]);
+    assert_eq!(
+        (ids(&merged).as_str(), sources(&merged), findings),
+        ("a x2 b", vec!["new", "mine", "b"], vec![])
+    );
+}
+
+#[test]
+fn metadata_is_merged_entry_by_entry() {
+    let with = |metadata: Value| {
+        [json!({ "cell_type": "markdown", "id": "a", "source": "a", "metadata": metadata })]
+    };
+    let base = with(
+        json!({ "tags": ["model"], "jupyter": { "source_hidden": true }, "pillars": { "edits": 1 } }),
+    );
+    let ours = with(json!({ "tags": ["model", "private"], "pillars": { "edits": 1, "moves": 7 } }));
+    let theirs = with(
+        json!({ "tags": ["look"], "jupyter": { "source_hidden": true }, "pillars": { "edits": 2 } }),
+    );
+    let expected =
+        with(json!({ "tags": ["look", "private"], "pillars": { "edits": 2, "moves": 7 } }));
+    assert_eq!(merge(&base, &ours, &theirs), (expected.to_vec(), vec![]));
+}
+
+#[test]
+fn an_answer_leaves_with_its_task_only_if_the_exercise_is_another() {
+    let exercise = |task: &str, code: &str| {
+        vec![prose("exercise-2", task), answer("answer-2", code), prose("end", "End")]
+    };
+    let task = "**2. Overload.** Raise the load above one, and explain what the queue does.";
+    let base = exercise(task, "// your answer");
+    let mut ours = exercise(task, "let load = 1.2;");
+    ours.insert(2, prose("why", "It grows."));
+
+    for reworded in
+        ["**3. Overload.** What happens beyond capacity?", &task.replace("Overload", "Too much")]
+    {
+        let (merged, findings) = merge(&base, &ours, &exercise(reworded, "// your answer"));
+        assert_eq!(
+            (sources(&merged), findings),
+            (vec![reworded, "let load = 1.2;", "It grows.", "End"], vec![])
+        );
+    }
+
+    let replaced =
+        exercise("**2. Unequal servers.** Choose a server for each request.", "// your answer");
+    for theirs in [replaced, vec![prose("end", "End")]] {
+        let (merged, findings) = merge(&base, &ours, &theirs);
+        assert_eq!(findings, [Finding::SetAside("answer-2".into())]);
+        let (chapter, section) = merged.split_at(theirs.len());
+        assert_eq!(chapter, theirs);
+        assert_eq!(sources(&section[1..]), [task, "let load = 1.2;", "It grows."]);
+        assert!(section.iter().all(|cell| cell["cell_type"] != "code"));
+    }
+}
+
+#[test]
+fn an_output_is_stale_unless_one_side_has_run_all_the_code_above_it() {
+    let run = |texts: [&str; 4], side: &str| -> Vec<Value> {
+        texts.iter().zip(["a", "b", "c", "d"]).map(|(text, id)| code(id, text, side)).collect()
+    };
+    let outputs = |theirs: [&str; 4]| -> Vec<String> {
+        let (merged, _) = merge(
+            &run(["1", "2", "3", "4"], "old"),
+            &run(["1", "mine", "3", "4"], "ours"),
+            &run(theirs, "theirs"),
+        );
+        let word = |output: &Value| {
+            if *output == stale::mark() {
+                "stale".into()
+            } else {
+                output["text"].as_str().unwrap().to_owned()
+            }
+        };
+        merged
+            .iter()
+            .map(|cell| {
+                cell["outputs"].as_array().unwrap().iter().map(word).collect::<Vec<_>>().join(" ")
+            })
+            .collect()
+    };
+    assert_eq!(outputs(["1", "2", "3", "4"]), ["theirs", "ours", "ours", "ours"]);
+    assert_eq!(outputs(["1", "2", "new", "4"]), ["theirs", "ours", "stale theirs", "stale ours"]);
+    assert_eq!(
+        outputs(["new", "2", "3", "4"]),
+        ["theirs", "stale ours", "stale ours", "stale ours"]
+    );
+}
+
+#[test]
+fn a_deck_is_merged_slide_by_slide_with_both_confirmations() {
+    let text = |first: &str, second: &str, hashes: &str| {
+        format!(
+            "## One\n\n{first}\n\n## Two\n\n{second}\n\n<!-- Confirmed by `pillars slides`:\n{hashes}\n-->\n"
+        )
+    };
+    let deck = |text: String| Deck::parse(text.as_bytes()).unwrap();
+    let base = deck(text("a", "b", "01 02")).version();
+    let theirs = deck(text("a", "new", "01 04"));
+
+    let merged =
+        decks::merge(&base, &deck(text("mine", "b", "03 02").replace('\n', "\r\n")), &theirs);
+    assert_eq!(merged, (Some(text("mine", "new", "01 04\n03 02")), vec![]));
+    assert_eq!(decks::merge(&base, &deck(text("a", "b", "01 02")), &theirs), (None, vec![]));
+    assert_eq!(
+        decks::merge(&base, &deck(text("a", "mine", "01")), &theirs).1,
+        [Finding::Slide("Two".into())]
+    );
+}

@@ -1,0 +1,49 @@
+//! Tests of the merge and of the history. `tests/clients/publishing/test_update.py` tests the command.
+
+mod examples;
+mod generated;
+mod shipped;
+
+use serde_json::{Value, json};
+
+use super::fingerprint::{id, source};
+use super::notebook;
+use super::report::Finding;
+use super::stale::Surroundings;
+use crate::notebook::document::Document;
+
+fn prose(id: &str, text: &str) -> Value {
+    json!({ "cell_type": "markdown", "id": id, "metadata": {}, "source": text })
+}
+
+/// A code cell whose output says which side has run it.
+fn code(id: &str, text: &str, side: &str) -> Value {
+    let output = json!({ "output_type": "stream", "name": "stdout", "text": side });
+    json!({ "cell_type": "code", "id": id, "metadata": {}, "source": text, "execution_count": null, "outputs": [output] })
+}
+
+fn answer(id: &str, text: &str) -> Value {
+    let mut cell = code(id, text, "");
+    cell["metadata"]["tags"] = json!(["exercise"]);
+    cell
+}
+
+fn document(cells: &[Value]) -> Document {
+    let root = json!({ "cells": cells, "metadata": {}, "nbformat": 4, "nbformat_minor": 5 });
+    notebook::parse("test.ipynb", root.to_string().as_bytes()).unwrap()
+}
+
+fn merge(base: &[Value], ours: &[Value], theirs: &[Value]) -> (Vec<Value>, Vec<Finding>) {
+    let base = notebook::version(&document(base));
+    let (merged, findings) =
+        notebook::merge(&base, &document(ours), &document(theirs), &Surroundings::default());
+    (merged.cells().to_vec(), findings)
+}
+
+fn ids(cells: &[Value]) -> String {
+    cells.iter().map(id).collect::<Vec<_>>().join(" ")
+}
+
+fn sources(cells: &[Value]) -> Vec<&str> {
+    cells.iter().map(source).collect()
+}
