@@ -10,7 +10,7 @@ from .collect import Collection, Entry
 from .course import Course
 from .grader import Grader
 from .marking import finished, result_of
-from .notebook import name_of, notebook_of, render
+from .notebook import name_of, notebook_of, render, role_of
 from .report import Report
 from .sets import SETS
 from .submission import cells_in, is_blank
@@ -41,6 +41,15 @@ def is_graded(course: Course, grader: Grader, entry: Entry) -> bool:
     return is_same_run and all(it.source in sources or is_blank(it) for it in entry.cells)
 
 
+def has_guide(course: Course, entry: Entry) -> bool:
+    """A lecturer may have graded what `solve` wrote. Its written answer is the marking guide."""
+    if not (path := course.notebook("solutions", entry.student, entry.name)).is_file():
+        return False
+    cells = nbformat.read(path, 4).cells
+    guides = [it.source for it in cells if it.cell_type == "markdown" and role_of(it).get("solution")]
+    return any(guide and guide in it.source for guide in guides for it in entry.cells)
+
+
 def settled(course: Course, grader: Grader, name: str) -> tuple[list[Entry], dict[str, str]]:
     """The submissions whose feedback may go out, and the reason for each student whose feedback may not."""
     report, ready, withheld = Report(), [], {}
@@ -49,6 +58,8 @@ def settled(course: Course, grader: Grader, name: str) -> tuple[list[Entry], dic
             withheld[entry.student] = "there are two notebooks, or one of another student: decide with `grade --count`"
         elif not is_graded(course, grader, entry):
             withheld[entry.student] = "the latest notebook has not been graded: run `grade`"
+        elif has_guide(course, entry):
+            withheld[entry.student] = "the notebook contains the marking guide: for a trial, replace its written answer"
         else:
             ready.append(entry)
     if not ready and not withheld:

@@ -91,7 +91,8 @@ def instructions(platform: str, kind: str, archive: Path) -> list[str]:
     # An upload counts as a change of the grade, and Moodle skips such rows of an earlier worksheet.
     return [
         "In Moodle, open the assignment's submissions, and choose Upload multiple feedback files in a zip.",
-        "The assignment needs the feedback type Feedback files. If Moodle says No changes, it is another assignment.",
+        "The assignment needs the feedback type Feedback files.",
+        "If Moodle says No changes, the numbers are those of another assignment: name this one's grading worksheet.",
         "If you import grades as a worksheet, "
         + ("import upload.csv before this archive." if kind == FEEDBACK else "download it again after this upload."),
     ]

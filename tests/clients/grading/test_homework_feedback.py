@@ -129,6 +129,11 @@ def test_feedback_goes_back_through_canvas_as_a_notebook(tmp_path):
     assert "31: the latest notebook has not been graded" in homework("hand-back", course, NAME)
     assert list(received()) == [32]
 
+    shutil.copy(course / f"solutions/31/{NAME}/{NAME}.ipynb", course / "submitted/_downloads/2/royzoe_31_200_a.ipynb")
+    homework("grade", course, NAME)
+    assert "31: the notebook contains the marking guide" in homework("hand-back", course, NAME)
+    assert list(received()) == [32]
+
 
 @pytest.mark.older
 def test_a_course_of_the_first_version_goes_out_through_moodle_without_an_upgrade(tmp_path):

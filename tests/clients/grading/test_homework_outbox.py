@@ -17,7 +17,7 @@ from test_homework_files import NAME, TASK, collected, work, zipped
 from test_homework_lists import CANVAS, enrol
 
 # isort: split
-from homework import Refusal, accounts, commands, outbox
+from homework import Refusal, accounts, commands, feedback, outbox
 from homework.collect import Collection
 from homework.course import Course
 from homework.report import Report
@@ -170,6 +170,15 @@ def test_feedback_returns_only_to_an_account_that_is_certainly_the_students(tmp_
     collected(course, {}, count=[f"{Collection(course).entries[0].ticket}={owner}"])
     found = accounts.in_course(course, NAME, Collection(course).choose([NAME], Report()).values())
     assert {student: it.key for student, it in found.items()} == ({owner: key} if key else {})
+
+
+def test_a_set_that_only_the_course_knows_is_recognised_by_its_handout(tmp_path):
+    course = assigned(tmp_path, CANVAS)
+    (tmp_path / "instances" / NAME).rename(tmp_path / "instances/hw-own")
+    course.notebook("handouts", "31", "hw-own").parent.mkdir()
+    course.notebook("handouts", "31", NAME).rename(course.notebook("handouts", "31", "hw-own"))
+    collected(course, {"royzoe_31_5_a.ipynb": work("31")})
+    assert list(Collection(course, feedback.samples(course)).choose(["hw-own"], Report())) == [("hw-own", "31")]
 
 
 @pytest.fixture
