@@ -3,7 +3,8 @@
 use super::exercise;
 
 /// Marks the numerical answers to a set of problems, without giving any away. An answer is right if it
-/// is within 1 % of the exact value.
+/// is within 1 % of the exact value. An answer in another unit, or a percentage in place of a
+/// fraction, does not count, but the sheet says what to check.
 ///
 /// ```
 /// # use pillars::prelude::*;
@@ -28,9 +29,38 @@ struct Part {
     given: f64,
 }
 
+/// The ratios between common units: the metric prefixes, and the units of time from a millisecond to a day.
+const UNIT_RATIOS: [f64; 9] = [1e3, 1e6, 1e9, 24.0, 60.0, 1440.0, 3600.0, 60_000.0, 86_400.0];
+
+/// The largest number that may be a fraction. It is above 1 because an offered load can exceed 100 %.
+const LARGEST_FRACTION: f64 = 2.0;
+
 impl Part {
     fn is_right(&self) -> bool {
-        (self.given - self.exact).abs() <= 0.01 * self.exact.abs()
+        self.is_right_times(1.0)
+    }
+
+    /// Whether the given answer is `factor` times a right answer.
+    fn is_right_times(&self, factor: f64) -> bool {
+        (self.given / factor - self.exact).abs() <= 0.01 * self.exact.abs()
+    }
+
+    /// What to say about a wrong answer. The sheet does not know the units, so it can only suggest
+    /// a cause. It names neither the right value nor the factor that leads to it.
+    fn finding(&self) -> String {
+        let is_fraction = |value: f64| value.abs() <= LARGEST_FRACTION;
+        let is_ratio =
+            |ratio: &f64| self.is_right_times(*ratio) || self.is_right_times(1.0 / ratio);
+        let advice = if self.is_right_times(100.0) && is_fraction(self.exact) {
+            "; if you meant a percentage, write it as a fraction instead"
+        } else if self.is_right_times(0.01) && is_fraction(self.given) {
+            "; if you meant a fraction, write it as a percentage instead"
+        } else if UNIT_RATIOS.iter().any(is_ratio) {
+            "; it may be right in another unit, so check which unit the problem asks for"
+        } else {
+            ""
+        };
+        format!("{} is not the answer{advice}", self.given)
     }
 }
 
@@ -77,8 +107,7 @@ impl AnswerSheet {
     /// Marks each answer that was given, and then the whole sheet, as [`exercise`] does.
     pub fn check(&self) {
         for part in self.parts.iter().filter(|part| !part.given.is_nan()) {
-            let finding = format!("{} is not the answer", part.given);
-            exercise(&format!("{}.", part.name), (part.is_right(), finding));
+            exercise(&format!("{}.", part.name), (part.is_right(), part.finding()));
         }
         let (solved, all) = (self.solved(), self.parts.len());
         exercise("Answer every part to within 1 %.", (solved == all, format!("{solved} of {all}")));
@@ -103,6 +132,32 @@ mod tests {
         }
         sheet.answer("b", 0);
         assert_eq!(sheet.solved(), 1);
+    }
+
+    #[test]
+    fn a_wrong_unit_or_a_percentage_is_recognised_but_does_not_count() {
+        for (exact, given, advice) in [
+            (0.75, 75.0, "if you meant a percentage"),
+            (1.2, 120.0, "if you meant a percentage"),
+            (13.53, 0.135, "if you meant a fraction"),
+            (42.86, 0.0429, "another unit"),
+            (0.0429, 42.9, "another unit"),
+            (-2.5, -150.0, "another unit"),
+            (52.6, 0.876, "another unit"),
+            (0.75, 80.0, ""),
+            (0.75, -75.0, ""),
+            (300.0, 3.0, ""),
+            (0.0, 100.0, ""),
+            (0.75, 0.0, ""),
+            (0.75, f64::INFINITY, ""),
+        ] {
+            let part = Part { name: "a".to_owned(), exact, given };
+            let finding = part.finding();
+            let added = finding.strip_prefix(&format!("{given} is not the answer")).unwrap();
+            assert!(!part.is_right() && added.contains(advice), "{finding}");
+            assert_eq!(added.is_empty(), advice.is_empty(), "{finding}");
+            assert!(!added.contains(|it: char| it.is_ascii_digit()), "{finding}");
+        }
     }
 
     #[test]
