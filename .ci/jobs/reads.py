@@ -53,6 +53,8 @@ READS: dict[str, Reads] = {
     **dict.fromkeys(
         ["test_labs", "test_nbgrader", "test_project"], (*GRADING, "docs/coursework.md", "docs/project.md")
     ),
+    "test_homework_outbox": GRADING,
+    "test_homework_feedback": (*GRADING, "tests/release/stored/*"),
     "test_configuration": (*GRADING, "notebooks/01-*", "tests/release/stored/*"),
     "test_earlier_course": (*GRADING, "CHANGELOG.md", "tests/release/stored/*"),
     # tests/clients/kernel

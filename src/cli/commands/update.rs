@@ -145,7 +145,9 @@ fn carry_out(plan: &Plan, backup: &Backup<'_>, report: &[String]) -> Result<()> 
 
 fn take_back(folder: &Folder) -> Result<ExitCode> {
     let latest = |state| Backup::latest(folder, state).map(|backup| (backup, state));
-    let Some((backup, state)) = latest(State::Begun).or_else(|| latest(State::Finished)) else {
+    let latest = latest(State::Begun).or_else(|| latest(State::Finished));
+    // The update that has made the copy has replaced nothing, so there is nothing to go back to.
+    let Some((backup, state)) = latest.filter(|it| folder.has(&it.0.path("old"))) else {
         bail!("{} has no update to take back: check the path", folder.root().display());
     };
     let _lock = backup::lock(folder)?;

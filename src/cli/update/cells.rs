@@ -166,22 +166,33 @@ pub fn show_new_versions(cells: Vec<Value>, theirs: &[Value], findings: &[Findin
     let mut shown = vec![];
     for cell in cells {
         let new = offered.get(id(&cell)).filter(|_| is_conflict(id(&cell)));
-        shown.push(cell);
-        shown.extend(new.map(|new| new_version(new, &mut taken)));
+        let below = new.map(|new| new_version(new, &cell, &mut taken));
+        shown.extend([cell].into_iter().chain(below));
     }
     shown
 }
 
 /// A Markdown cell, so that it never runs, and a private one, so that it is never published.
-fn new_version(cell: &Value, taken: &mut BTreeSet<String>) -> Value {
+fn new_version(cell: &Value, ours: &Value, taken: &mut BTreeSet<String>) -> Value {
     let longest = source(cell).split(|c| c != '`').map(str::len).max().unwrap_or(0);
     let fence = "`".repeat(longest.max(2) + 1);
     let language = if cell["cell_type"] == "code" { "rust" } else { "markdown" };
-    let text = format!(
+    let mut text = format!(
         "**The cell above has a new version.** You had changed that cell, so your text is still in effect. Copy what you \
          want from the new version, and then delete this cell.\n\n{fence}{language}\n{}\n{fence}",
         source(cell)
     );
+
+    // In a long cell, one corrected sentence is hard to find.
+    let sentences = source(cell).lines().flat_map(|line| line.split_inclusive(". ")).map(str::trim);
+    let (same, differing): (Vec<&str>, Vec<&str>) =
+        sentences.filter(|it| !it.is_empty()).partition(|it| source(ours).contains(it));
+    if !differing.is_empty() && differing.len() <= same.len() {
+        let lines = differing.join("\n");
+        text += &format!(
+            "\n\nOf this, your cell does not have:\n\n{fence}{language}\n{lines}\n{fence}"
+        );
+    }
 
     let id = free_id(&format!("new-version-of-{}", id(cell)), taken);
     let mut shown = json!({ "cell_type": "markdown", "id": id, "source": text });

@@ -26,19 +26,33 @@ const SAME_CODE: f64 = 0.7;
 /// A starter with fewer words, such as `// your answer`, fits any exercise.
 const TELLING_STARTER: usize = 6;
 
-/// A task, and the cells between it and the next Markdown cell.
+/// A task, and the cells from there to the first Markdown cell after its answer.
 pub struct Exercise<'a> {
     pub task: &'a Fingerprint,
     pub code: &'a [Fingerprint],
 }
 
 pub fn exercises(version: &Version) -> impl Iterator<Item = Exercise<'_>> {
-    let passages = version.cells().chunk_by(|_, next| next.kind != Kind::Markdown);
-    let passages = passages.map(|cells| Exercise { task: &cells[0], code: &cells[1..] });
-    passages.filter(|Exercise { task, code }| {
-        let is_named = ["exercise-", "problem-"].iter().any(|start| task.id.starts_with(start));
-        task.kind == Kind::Markdown && (is_named || code.iter().any(|it| it.kind == Kind::Answer))
-    })
+    let cells = version.cells();
+    let is_task =
+        |it: &Fingerprint| it.id.starts_with("exercise-") || it.id.starts_with("problem-");
+    let has_answer = |cells: &[Fingerprint]| cells.iter().any(|it| it.kind == Kind::Answer);
+
+    let (mut found, mut start) = (vec![], 0);
+    let mut passages = cells.chunk_by(|_, next| next.kind != Kind::Markdown).peekable();
+    while let Some(passage) = passages.next() {
+        // Instructions or a hint may stand between a task and its answer.
+        let is_open = passage[0].id.starts_with("exercise-") && !has_answer(passage);
+        let rest = passages.next_if(|next| is_open && !is_task(&next[0]) && has_answer(next));
+        let end = start + passage.len() + rest.map_or(0, <[Fingerprint]>::len);
+
+        let (task, code) = (&cells[start], &cells[start + 1..end]);
+        if task.kind == Kind::Markdown && (is_task(task) || has_answer(code)) {
+            found.push(Exercise { task, code });
+        }
+        start = end;
+    }
+    found.into_iter()
 }
 
 /// The cells that belong at the end of the notebook, and the ids that are free for the new exercises.
@@ -136,12 +150,8 @@ fn is_continued(
             && (answer.has_text_of(starter) || shared() >= SAME_CODE)
     });
 
-    // The newer version may have put a hint between the task and the answer, so the task's own id counts too.
-    let above = theirs[..=at].iter().rfind(|cell| Kind::of(cell) == Kind::Markdown);
-    let namesake = offered.get(exercise.task.id.as_str()).copied();
-    let has_other_answer = exercises(new_version).any(|other| {
-        other.task.id == exercise.task.id && other.code.iter().any(|it| it.kind == Kind::Answer)
-    });
+    let holds_place = |it: &Exercise<'_>| it.code.iter().any(|cell| cell.id == place.id);
+    let new_task = exercises(new_version).find(holds_place).map_or(place, |it| it.task);
     let is_same_task = |new: &Value| {
         // If the user has deleted the task, there is nothing to compare, and the answer stays.
         let Some(old) = mine.get(exercise.task.id.as_str()).map(|it| source(it)) else {
@@ -151,8 +161,7 @@ fn is_continued(
             || title(old) == title(source(new))
             || similarity(old, source(new)) >= SAME_TASK
     };
-    is_same_code
-        || above.into_iter().chain(namesake.filter(|_| !has_other_answer)).any(is_same_task)
+    is_same_code || is_same_task(offered[new_task.id.as_str()])
 }
 
 /// The first bold words of a task without their number, or else its last line that is a heading, or else all of it.

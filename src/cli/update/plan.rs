@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::cells::base_by_id;
 use super::decks::{self, Deck, is_deck};
-use super::fingerprint::{Fingerprint, Version};
+use super::fingerprint::{Fingerprint, Version, id, source};
 use super::folder::Folder;
 use super::history::SHIPPED;
 use super::lecturer::without_title;
@@ -32,6 +32,8 @@ pub struct Plan {
     /// The newer versions of files that the user should compare with their own.
     pub second_versions: BTreeMap<String, Vec<u8>>,
     pub findings: BTreeMap<String, Vec<Finding>>,
+    /// The first words of the cells that the findings name, by path and id.
+    pub openings: BTreeMap<(String, String), String>,
     /// Files that cannot be updated, each with the reason.
     pub skipped: BTreeMap<String, String>,
 }
@@ -141,6 +143,12 @@ impl Planner<'_> {
         };
 
         let (merged, findings) = notebook::merge(&base, &ours, theirs, &self.around);
+        for cell in theirs.cells().iter().chain(merged.cells()) {
+            if findings.iter().any(|finding| finding.cell() == Some(id(cell))) {
+                let words: Vec<&str> = source(cell).split_whitespace().take(6).collect();
+                self.plan.openings.insert((path.to_owned(), id(cell).to_owned()), words.join(" "));
+            }
+        }
         if merged.root() != ours.root() {
             let is_fresh = merged.root() == theirs.root();
             let new = if is_fresh { fresh.bytes.clone() } else { merged.bytes()? };

@@ -52,7 +52,7 @@ impl Finding {
         matches!(self, Self::Settings(_) | Self::Deleted(_) | Self::Slide(_) | Self::File)
     }
 
-    fn sentence(&self) -> String {
+    pub fn sentence(&self) -> String {
         match self {
             Self::Conflict(id) => {
                 format!(
@@ -69,7 +69,7 @@ impl Finding {
                 format!("cell {id} is not in the new version, but you had changed it: it stays")
             }
             Self::SetAside(id) => format!(
-                "the exercise of cell {id} was replaced or removed: your answer and its task are now at the end of the notebook"
+                "the exercise of cell {id} was replaced or removed: your answer, your notes below it and its task are now at the end of the notebook"
             ),
             Self::Slide(heading) => {
                 format!("the slide {heading:?} has changed on both sides: yours stays")
@@ -108,7 +108,13 @@ pub fn lines(plan: &Plan, obsolete: &[String], backup: &Backup<'_>) -> Vec<Strin
 
     for (path, findings) in &plan.findings {
         lines.push(format!("{path}:"));
-        lines.extend(findings.iter().map(|finding| format!("  {}", finding.sentence())));
+        for finding in findings {
+            // JupyterLab shows no ids, so one finds a cell by its first words.
+            let opening =
+                finding.cell().and_then(|id| plan.openings.get(&(path.clone(), id.to_owned())));
+            let opening = opening.map(|words| format!(" (it begins with {words:?})"));
+            lines.push(format!("  {}{}", finding.sentence(), opening.unwrap_or_default()));
+        }
         if plan.second_versions.contains_key(path) {
             lines.push(format!(
                 "  to compare, the new file is {}",

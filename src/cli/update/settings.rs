@@ -6,9 +6,18 @@ use serde_json::{Value, json};
 
 use super::fingerprint::short_hash;
 
-/// What front ends write when one merely folds, scrolls or runs a cell.
-const VIEW: [&str; 8] =
-    ["jupyter", "collapsed", "scrolled", "execution", "editable", "trusted", "vscode", "papermill"];
+/// What is written when one merely folds, scrolls, runs or plays with a cell.
+const VIEW: [&str; 9] = [
+    "jupyter",
+    "collapsed",
+    "scrolled",
+    "execution",
+    "editable",
+    "trusted",
+    "vscode",
+    "papermill",
+    "pillars_state",
+];
 
 /// A hash has this many digits for the entry's key, followed by those for its value.
 const KEY_DIGITS: usize = 4;

@@ -77,16 +77,18 @@ pub fn choose_outputs(
     let as_theirs = if has_results { same_start(merged, theirs, &around.edited) } else { 0 };
     let as_ours = if is_same_library { same_start(merged, ours, &around.updated) } else { 0 };
 
-    let mine = by_id(ours);
+    let (mine, offered) = (by_id(ours), by_id(theirs));
     let mut marked = 0;
-    for (at, cell) in merged.iter_mut().filter(|cell| is_code(cell)).enumerate().skip(as_theirs) {
-        // The user's own outputs show what they have solved, so they are worth more than ours.
-        let before = mine.get(id(cell)).filter(|before| text_hash(before) == text_hash(cell));
-        if let Some(before) = before {
-            cell["outputs"] = before["outputs"].clone();
-            cell["execution_count"] = before["execution_count"].clone();
+    for (at, cell) in merged.iter_mut().filter(|cell| is_code(cell)).enumerate() {
+        // The user's own outputs show what they have solved, so they are kept wherever theirs may be wrong too.
+        let before =
+            mine.get(id(cell)).filter(|it| at >= as_theirs && text_hash(it) == text_hash(cell));
+        match (before, offered.get(id(cell))) {
+            (Some(before), _) => take_run(cell, before),
+            (None, Some(new)) if text_hash(new) == text_hash(cell) => take_run(cell, new),
+            _ => {}
         }
-        let is_right = before.is_some() && at < as_ours;
+        let is_right = at < as_theirs || (before.is_some() && at < as_ours);
         let is_unmarked =
             outputs(cell).first().is_some_and(|it| it["metadata"] != mark()["metadata"]);
         if let Some(outputs) = cell["outputs"].as_array_mut().filter(|_| !is_right && is_unmarked) {
@@ -95,6 +97,17 @@ pub fn choose_outputs(
         }
     }
     marked
+}
+
+/// Copies all that a run leaves in a cell. In `execution`, our extension notes what the outputs were made from.
+fn take_run(cell: &mut Value, from: &Value) {
+    cell["outputs"] = from["outputs"].clone();
+    cell["execution_count"] = from["execution_count"].clone();
+    match (from["metadata"].get("execution"), cell["metadata"].as_object_mut()) {
+        (Some(note), Some(metadata)) => _ = metadata.insert("execution".to_owned(), note.clone()),
+        (None, Some(metadata)) => _ = metadata.remove("execution"),
+        _ => {}
+    }
 }
 
 /// How many code cells at the start are the same in both notebooks, and read none of the differing files.

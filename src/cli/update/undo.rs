@@ -6,6 +6,7 @@ use super::backup::{Backup, State};
 use super::notebook::{self, is_notebook};
 use super::offer::origin;
 use super::record::{self, Entry};
+use super::report::Finding;
 use super::stale::Surroundings;
 
 /// Returns a sentence for each file that is not exactly as it was before the update.
@@ -35,12 +36,13 @@ pub fn undo(backup: &Backup<'_>, state: State) -> Result<Vec<String>> {
             _ if matches!(state, State::Begun) => {}
             None => remarks.push(format!("{path} stays, because you have changed it since the update added it")),
             Some(old) => match merged_back(&path, &entry, &now, &old) {
-                Some(merged) => {
+                Some((merged, findings)) => {
                     if !folder.has(&aside) {
                         folder.write(&aside, &now)?;
                     }
                     backup.replace(&path, &merged)?;
                     remarks.push(format!("{path} keeps the changes that you have made since the update"));
+remarks.extend(findings.iter().map(|finding| format!("  {}", finding.sentence())));
                 }
                 None => remarks.push(format!(
                     "{path} stays, because you have changed it since the update; the earlier file is {old_path}"
@@ -53,9 +55,15 @@ pub fn undo(backup: &Backup<'_>, state: State) -> Result<Vec<String>> {
 }
 
 /// Going back is a merge too, in which the notebook from before the update is the other side.
-fn merged_back(path: &str, written: &Entry, now: &[u8], old: &[u8]) -> Option<Vec<u8>> {
+fn merged_back(
+    path: &str,
+    written: &Entry,
+    now: &[u8],
+    old: &[u8],
+) -> Option<(Vec<u8>, Vec<Finding>)> {
     let parse = |bytes| notebook::parse(path, bytes).ok().filter(|_| is_notebook(path));
     let (now, mut old) = (parse(now)?, parse(old)?);
     super::cells::restore_ids(&written.base, old.cells_mut(), &[]);
-    notebook::merge(&written.base, &now, &old, &Surroundings::default()).0.bytes().ok()
+    let (merged, findings) = notebook::merge(&written.base, &now, &old, &Surroundings::default());
+    Some((merged.bytes().ok()?, findings))
 }

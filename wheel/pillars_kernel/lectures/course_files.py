@@ -37,7 +37,7 @@ PROSE_ENDINGS = (".md", ".markdown", ".qmd", ".rmd", ".txt")
 CREDITS = re.compile(r"(?i)licen[cs]e|copying|notice")
 
 # Why a file is left out. Each reason is the end of a sentence that lists such files.
-UNNAMED = "no notebook links to them or reads them; to hand one out, link to it"
+UNNAMED = "no public cell links to them or reads them; to hand one out, link to it outside your private notes"
 SOLUTIONS = "they may have solutions or grades; to hand one out, put a version for students into another folder"
 OWN_CODE = "code outside `shared` may be a solution; to hand it out, move it into `shared` or link to it"
 OUTSIDE = "they are links that lead out of the course or nowhere; to hand one out, copy its target into the course"

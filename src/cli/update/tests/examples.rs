@@ -63,6 +63,17 @@ fn metadata_is_merged_entry_by_entry() {
 }
 
 #[test]
+fn saved_moves_outlast_a_new_version_of_their_board() {
+    let base = [code("board", "old", "old")];
+    let mut ours = [code("board", "old", "ours")];
+    ours[0]["metadata"] = json!({ "pillars_state": { "moves": "crash 0" }, "execution": { "pillars.made_from": "old" } });
+    let mut expected = [code("board", "new", "theirs")];
+    expected[0]["metadata"] = json!({ "pillars_state": { "moves": "crash 0" } });
+    assert_eq!(merge(&base, &ours, &[code("board", "new", "theirs")]), (expected.to_vec(), vec![]));
+    assert_eq!(merge(&base, &ours, &[]), (vec![], vec![]));
+}
+
+#[test]
 fn an_answer_leaves_with_its_task_only_if_the_exercise_is_another() {
     let exercise = |task: &str, code: &str| {
         vec![prose("exercise-2", task), answer("answer-2", code), prose("end", "End")]
@@ -92,6 +103,30 @@ fn an_answer_leaves_with_its_task_only_if_the_exercise_is_another() {
         assert_eq!(sources(&section[1..]), [task, "let load = 1.2;", "It grows."]);
         assert!(section.iter().all(|cell| cell["cell_type"] != "code"));
     }
+}
+
+#[test]
+fn a_task_stays_with_its_answer_across_instructions() {
+    let exercise = |number: u8, task: &str, code: &str| {
+        let (task_id, answer_id) = (format!("exercise-{number}"), format!("answer-{number}"));
+        [prose(&task_id, task), prose("how", "Run the cell."), answer(&answer_id, code)]
+    };
+    let theirs = exercise(2, "**Unequal servers.**", "0");
+    let (merged, _) =
+        merge(&exercise(1, "**Overload.**", "0"), &exercise(1, "**Overload.**", "7"), &theirs);
+    assert_eq!(merged[..3], theirs);
+    assert_eq!(sources(&merged[4..]), ["**Overload.**", "Run the cell.", "7"]);
+}
+
+#[test]
+fn the_new_version_of_a_long_cell_points_out_its_corrections() {
+    let version = |text: &str| [prose("a", text)];
+    let (merged, _) = merge(
+        &version("One. Too. Three."),
+        &version("One. Too. Three. Mine."),
+        &version("One. Two. Three."),
+    );
+    assert!(source(&merged[1]).ends_with("does not have:\n\n```markdown\nTwo.\n```"));
 }
 
 #[test]
