@@ -67,7 +67,7 @@ fn in_cell(kept: &Value, now: &Value) -> Option<String> {
         }
     }
 
-    // An output that was played with gets a message instead of a diff, which would only show the reader's moves.
+    // An output that was played with in an earlier release gets a message, because a diff would only show the moves.
     let mut report = vec![];
     for at in 0..before.len().min(after.len()) {
         if let Some(message) = played::message(after[..at].last(), &before[at], &after[at]) {
@@ -174,14 +174,15 @@ fn is_erased(output: &Value) -> bool {
         && output["data"] == serde_json::json!({ "text/html": "", "text/plain": "" })
 }
 
-/// The outputs of a cell. Neighbouring texts of a stream are joined, because papermill saves one for each message.
+/// The outputs of a cell, as they were before anybody played with them. Neighbouring texts of a stream are joined,
+/// because papermill saves one for each message.
 fn outputs(cell: &Value) -> Vec<Value> {
     let mut joined: Vec<Value> = Vec::new();
     for output in cell["outputs"].as_array().into_iter().flatten().filter(|it| !is_erased(it)) {
         let text = output["text"].as_str().unwrap_or_default();
         let is_stream = output["output_type"] == "stream";
         if !(is_stream && join(&mut joined, &output["name"], text)) {
-            joined.push(output.clone());
+            joined.push(played::unplayed(output));
         }
     }
     joined.iter_mut().for_each(remove_thread_numbers);

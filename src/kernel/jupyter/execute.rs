@@ -8,6 +8,7 @@ use crate::kernel::{Kernel, Replies};
 use crate::notebook::Extension;
 use crate::queue::{EXECUTE, Queue};
 use crate::request_io::{KeepValue, RequestIo};
+use crate::saved_moves;
 use crate::session;
 use crate::widgets;
 use crate::wire::{Message, Object};
@@ -104,7 +105,14 @@ impl Executor {
         }
         let cell = Cell { code, number: self.number };
         self.extension.before_cell(request, &mut *self.interpreter).inspect(|told| io.stderr(told));
-        let ended = guarded(|| self.interpreter.execute(&cell, &io));
+        let ended = guarded(|| {
+            match saved_moves::message(request) {
+                Ok(Some(moves)) => _ = self.interpreter.comm(&moves, &io)?,
+                Ok(None) => {}
+                Err(why) => io.stderr(why),
+            }
+            self.interpreter.execute(&cell, &io)
+        });
         let stamp =
             guarded(|| Ok(self.extension.after_cell(request, ended.is_err(), &*self.interpreter)));
         if let Ok(Some((comm, news))) = stamp {

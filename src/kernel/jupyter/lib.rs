@@ -40,6 +40,7 @@ pub mod non_finite;
 mod notebook;
 mod queue;
 mod request_io;
+mod saved_moves;
 mod session;
 mod signature;
 mod sockets;

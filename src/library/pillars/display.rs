@@ -69,6 +69,12 @@ impl Bundle {
         self
     }
 
+    /// Adds an entry to the output's metadata, which notebooks save but do not show.
+    pub(crate) fn with_metadata(mut self, name: &str, value: Value) -> Self {
+        self.metadata.insert(name.to_owned(), value);
+        self
+    }
+
     /// Shows the output where our kernel does not run.
     fn print(&self) {
         let richest = ["text/html", "image/svg+xml", "image/png", "text/markdown"]

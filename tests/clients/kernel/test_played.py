@@ -1,4 +1,4 @@
-"""`pillars check` says so if somebody has played with a view or a slider, and has then saved the notebook."""
+"""`pillars check` explains an output that was played with and then saved by an earlier release."""
 
 import json
 import os
@@ -23,7 +23,9 @@ Message = dict[str, Any]
 
 
 def outputs_of(messages: list[Message]) -> list[nbformat.NotebookNode]:
-    """What JupyterLab saves. An update always concerns the last output here."""
+    """What JupyterLab saved when outputs did not yet carry their unplayed form.
+
+    An update always concerns the last output here."""
     outputs = []
     for message in messages:
         if message["msg_type"] == "update_display_data":

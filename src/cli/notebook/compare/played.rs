@@ -1,12 +1,24 @@
 //! Recognises a saved output that differs because somebody played with it before saving the notebook.
 //!
 //! A board, a live view and `interact` each show a widget, and below it an ordinary output that follows the reader's moves.
+//! That output carries its unplayed form in its metadata, and the check compares that form. Earlier releases saved none,
+//! so for their outputs the check can only explain the difference.
 
 use serde_json::Value;
 
 use super::markup::Page;
 
 const CURE: &str = "`pillars accept` saves it as the cell first shows it";
+
+/// The output as the cell alone has made it.
+pub fn unplayed(output: &Value) -> Value {
+    let (mut output, first) = (output.clone(), &output["metadata"]["pillars_unplayed"]);
+    if first["data"].is_object() {
+        output["data"] = first["data"].clone();
+        output["metadata"] = first["metadata"].clone();
+    }
+    output
+}
 
 /// The message for the output `kept`, if it was played with. `above` is the output before it.
 pub fn message(above: Option<&Value>, kept: &Value, now: &Value) -> Option<String> {

@@ -13,6 +13,8 @@ mod model;
 #[cfg(unix)]
 mod panel;
 mod play;
+#[cfg(unix)]
+mod record;
 
 pub use controls::{Choice, Control, Controls, Slider, Steps, choice, slider};
 #[cfg(unix)]
@@ -20,7 +22,7 @@ pub use explore::explore;
 pub use live::LiveView;
 pub use play::Play;
 #[cfg(unix)]
-pub(crate) use play::kept::begin_cell;
+pub(crate) use play::kept::{self, begin_cell};
 #[doc(hidden)]
 pub use play::page;
 

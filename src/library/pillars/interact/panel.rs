@@ -2,6 +2,7 @@
 
 use super::controls::Part;
 use super::model::{Model, merge};
+use super::record::{below_widget, played};
 use crate::cell;
 use crate::display::{self, Bundle, Handle};
 use crate::text::{content, escape};
@@ -18,6 +19,8 @@ struct Panel {
     at: Vec<usize>,
     draw: Draw,
     figure: Handle,
+    /// The figure for the initial positions.
+    first: Bundle,
     board: Board,
 }
 
@@ -38,11 +41,11 @@ pub fn show(parts: Vec<Part>, mut figure: Draw) {
     });
     let at: Vec<usize> = parts.iter().map(|part| part.at).collect();
     // Draw before opening any widget, so that a panic ends the cell like any other panic.
-    let first = titled(&parts, &at, draw(&at));
+    let first = below_widget(titled(&parts, &at, draw(&at)));
     let (models, board) = models(&parts);
     display::display(board.view(&parts));
-    let figure = display::display(first);
-    let panel = Rc::new(RefCell::new(Panel { parts, at, draw, figure, board }));
+    let figure = display::display(first.clone());
+    let panel = Rc::new(RefCell::new(Panel { parts, at, draw, figure, first, board }));
     for (part, (widget, play)) in models.into_iter().enumerate() {
         for (is_play, model) in [(false, Some(&widget)), (true, play.as_ref())] {
             let Some(model) = model else { continue };
@@ -85,7 +88,7 @@ impl Panel {
         if elsewhere || self.board.figure.is_some() {
             self.board.draw(&drawn);
         }
-        self.figure.update(drawn);
+        self.figure.update(played(drawn, &self.first));
     }
 }
 

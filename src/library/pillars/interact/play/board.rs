@@ -3,12 +3,13 @@
 
 use super::super::model::Model;
 use super::game::{Game, outline};
+use super::kept::MOST;
 use super::test_cell::test_cell;
 use crate::chart::stepper::PROJECTOR;
 use crate::display::motion::Projector;
 use crate::runs::verdict;
 use crate::runs::words::{banner, note};
-use crate::text::{content, escape};
+use crate::text::{content, cut, escape};
 use serde_json::{Value, json};
 
 const STYLE: &str = include_str!("board.css");
@@ -16,12 +17,16 @@ const STYLE: &str = include_str!("board.css");
 const COPY: &str =
     "A click selects the code. It expects the system in the variable <code>system</code>.";
 
-const ANEW: &str = "The page was reloaded, so the notebook no longer keeps the moves of this board. \
-                    It will do so again after you run the cell.";
+pub const ANEW: &str = "The page was reloaded, so the picture that is saved with the notebook no longer \
+                        follows your moves. It will do so again after you run the cell.";
+
+/// The most characters with which a note quotes a saved move.
+pub const QUOTED: usize = 120;
 
 pub struct Board {
     pub whole: Model,
     pub moves: Model,
+    pub afresh: Model,
     status: Model,
     news: Model,
     cell: Model,
@@ -29,16 +34,18 @@ pub struct Board {
 }
 
 impl Board {
-    pub fn open(game: &Game, news: &Value) -> Self {
-        let status = html("status", status(game));
+    /// `remark` is HTML that stands below the verdict until the first move.
+    pub fn open(game: &Game, news: &Value, remark: &str, has_moves: bool) -> Self {
+        let status = html("status", status(game) + remark);
+        let afresh = afresh_button(has_moves);
         let [picture, news, moves] = channel(&PROJECTOR, news);
         let cell = html("cell", code(game));
         let titles = ["This run as a test, to copy into a cell"];
         let test =
             widget("Accordion", "test", json!({ "titles": titles, "children": [cell.name()] }));
-        let children = [&status, &picture, &news, &moves, &test].map(Model::name);
+        let children = [&status, &picture, &news, &moves, &afresh, &test].map(Model::name);
         let whole = widget("Box", "board", json!({ "children": children }));
-        Self { whole, moves, status, news, cell, others: [picture, test] }
+        Self { whole, moves, afresh, status, news, cell, others: [picture, test] }
     }
 
     /// Shows the game after a move. `trouble` says why the move has failed.
@@ -51,16 +58,29 @@ impl Board {
     }
 
     pub fn close(&self) {
-        let all = [&self.whole, &self.moves, &self.status, &self.news, &self.cell].into_iter();
+        let all = [&self.whole, &self.moves, &self.afresh, &self.status, &self.news, &self.cell]
+            .into_iter();
         all.chain(&self.others).cloned().for_each(Model::close);
     }
 }
 
 fn status(game: &Game) -> String {
     let obstacle = game.left.front().filter(|_| game.next_left().is_none()).map(|line| {
-note(&format!("Your next move from before the change, “{}”, is not possible here. Once it is, you can go on with your moves.", outline(line)))
+note(&format!("Your next move from before the change, “{}”, is not possible here. Once it is, you can go on with your moves.", cut(outline(line), QUOTED)))
 });
-    verdict(&game.now.run) + &obstacle.unwrap_or_default()
+    let is_long = game.branches[game.branch].steps().len() > MOST;
+    let limit = is_long.then(|| note(&format!("Only the first {MOST} moves are saved.")));
+    verdict(&game.now.run) + &obstacle.unwrap_or_default() + &limit.unwrap_or_default()
+}
+
+/// The button that forgets the reader's moves. The style sheet hides it while it is disabled.
+pub fn afresh_button(has_moves: bool) -> Model {
+    let state = json!({
+        "description": "Start afresh",
+        "tooltip": "Forget my moves, and go back to what the cell shows at first",
+        "disabled": !has_moves,
+    });
+    widget("Button", "afresh", state)
 }
 
 pub fn widget(name: &str, class: &str, mut state: Value) -> Model {
@@ -68,7 +88,7 @@ pub fn widget(name: &str, class: &str, mut state: Value) -> Model {
     Model::open(name, true, state)
 }
 
-fn html(class: &str, html: String) -> Model {
+pub fn html(class: &str, html: String) -> Model {
     widget("HTML", class, json!({ "value": html }))
 }
 

@@ -49,8 +49,9 @@ pub trait Play {
     /// system.model_check().play(); // from the counterexample
     /// ```
     ///
-    /// If you change the code and run the cell again, the board repeats your moves, as far as they are
-    /// still possible.
+    /// If you change the code and run the cell again, a board or a live view repeats your moves, as far
+    /// as they are still possible. JupyterLab's extension saves the moves in the notebook, so they also
+    /// return after a restart. The button *Start afresh* forgets them.
     ///
     /// The moves need a running kernel. A saved notebook contains the run as it stood. After a crash
     /// of the cell's process, run the cell again. Only the 12 boards that were opened or used last
