@@ -19,6 +19,7 @@ mod settings;
 mod shell;
 mod status;
 mod testing;
+mod verdict;
 
 use crate::ahead::Ahead;
 use crate::assistant::{self, RustAssistant};
@@ -414,6 +415,9 @@ impl Interpreter for Rust {
     }
 
     fn execute(&mut self, cell: &Cell, io: &dyn CellIo) -> Result<(), CellError> {
+        let verdict_first = verdict::VerdictFirst::new(io);
+        let io = if verdict::has_verdict(&cell.code) { &verdict_first } else { io };
+
         self.checking = None;
         self.stopper.cell_begins();
         self.notices.clear(io);
