@@ -1,7 +1,6 @@
-//! `pillars lab`: installs what is missing and opens the chapters.
+//! `pillars lab`: installs what is missing and opens the start page of the course.
 
 use std::env;
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
@@ -45,6 +44,9 @@ pub struct Lab {
 /// The folder in the home folder to which the chapters are copied if Pillars was installed with pip or cargo.
 const CHAPTERS: &str = "pillars-chapters";
 
+/// The table of contents of a folder of notebooks.
+const CONTENTS: &str = "README.md";
+
 impl Lab {
     pub fn run(self) -> Result<ExitCode> {
         let notebooks = self.chapters()?;
@@ -74,6 +76,7 @@ impl Lab {
 
     /// JupyterLab's options.
     fn options(&self, notebooks: &Path, is_wsl: bool) -> Vec<String> {
+        let has_contents = notebooks.join(CONTENTS).is_file();
         let options = [
             self.no_browser.then(|| "--no-browser".to_owned()),
             self.port.map(|port| format!("--port={port}")),
@@ -82,7 +85,8 @@ impl Lab {
             // Jupyter would open a file of Linux, which a browser on Windows cannot find.
             is_wsl.then(|| "--ServerApp.use_redirect_file=False".to_owned()),
             Some(format!("--ServerApp.root_dir={}", notebooks.display())),
-            first_chapter(notebooks).map(|name| format!("--LabApp.default_url=/lab/tree/{name}")),
+            // The extension shows its start page in place of the README, and also if there is no README.
+            has_contents.then(|| format!("--LabApp.default_url=/lab/tree/{CONTENTS}")),
         ];
         options.into_iter().flatten().collect()
     }
@@ -137,14 +141,6 @@ fn register_for_user() {
     }
 }
 
-fn first_chapter(notebooks: &Path) -> Option<String> {
-    let names = fs::read_dir(notebooks)
-        .ok()?
-        .flatten()
-        .map(|entry| entry.file_name().to_string_lossy().into_owned());
-    names.filter(|name| name.ends_with(".ipynb")).min()
-}
-
 fn is_root() -> bool {
     let id = Command::new("id").arg("-u").output();
     id.is_ok_and(|output| output.stdout.trim_ascii() == b"0")
@@ -160,7 +156,14 @@ mod tests {
         for is_wsl in [false, true] {
             let options = lab.options(&chapters::originals().unwrap(), is_wsl).join(" ");
             assert_eq!(options.contains("--ServerApp.use_redirect_file=False"), is_wsl);
-            assert!(options.ends_with("/lab/tree/00-pillars.ipynb"), "{options}");
+            assert!(options.ends_with("/lab/tree/README.md"), "{options}");
         }
+    }
+
+    #[test]
+    fn a_folder_without_a_table_of_contents_opens_no_file() {
+        let lab = Lab { folder: None, no_browser: false, port: None, chapters: None };
+        let options = lab.options(&chapters::originals().unwrap().join("labs"), false).join(" ");
+        assert!(!options.contains("default_url"), "{options}");
     }
 }

@@ -13,11 +13,15 @@ use crate::files::write_whole;
 use crate::setup::kernel_spec::{self, Selection};
 use crate::setup::{progress, python};
 
-/// Line numbers, which errors cite, and completion while typing.
+/// Line numbers, which errors cite, completion while typing, and a table of contents whose links can be clicked.
 const SETTINGS: &str = r#"{
   "@jupyterlab/notebook-extension:tracker": { "codeCellConfig": { "lineNumbers": true, "lineWrap": false } },
-  "@jupyterlab/completer-extension:manager": { "autoCompletion": true }
+  "@jupyterlab/completer-extension:manager": { "autoCompletion": true },
+  "@jupyterlab/docmanager-extension:plugin": { "defaultViewers": { "markdown": "Markdown Preview" } }
 }"#;
+
+/// Asks our extension to open its start page.
+const PAGE_CONFIG: &str = r#"{ "pillarsStartPage": true }"#;
 
 /// The commands `jupyter lab`, with this program's kernel, and `jupyter`. They are the first of: the JupyterLab of the
 /// environment in which this program is installed; our own environment, if it exists; the JupyterLab on PATH; our
@@ -80,10 +84,12 @@ pub fn with_kernel(mut lab: Command, prefix: &Path) -> Result<Command> {
 
     // These are only defaults, so the user's own settings come first.
     let config = prefix.join("etc/pillars");
-    let file = config.join("labconfig/default_setting_overrides.json");
-    std::fs::create_dir_all(config.join("labconfig"))
-        .and_then(|()| write_whole(&file, SETTINGS.as_bytes()))
-        .with_context(|| format!("cannot write {}", file.display()))?;
+    for (name, text) in [("default_setting_overrides", SETTINGS), ("page_config", PAGE_CONFIG)] {
+        let file = config.join(format!("labconfig/{name}.json"));
+        std::fs::create_dir_all(config.join("labconfig"))
+            .and_then(|()| write_whole(&file, text.as_bytes()))
+            .with_context(|| format!("cannot write {}", file.display()))?;
+    }
     lab.env("JUPYTER_CONFIG_PATH", joined(folders("JUPYTER_CONFIG_PATH").chain([config]))?);
     Ok(lab)
 }

@@ -180,7 +180,7 @@ async function activate(app, tracker, registry, palette) {
   };
   app.commands.addCommand(COMMAND, {
     label: "Reading View",
-    caption: "Show folded code and claims that hold as marks in the margin",
+    caption: "Reading View: show folded code and claims that hold as marks in the margin",
     describedBy: { args: { type: "object", properties: {} } },
     isVisible: () => isChapter(tracker.currentWidget?.model),
     isToggleable: true,
