@@ -26,7 +26,7 @@ const SAME_CODE: f64 = 0.7;
 /// A starter with fewer words, such as `// your answer`, fits any exercise.
 const TELLING_STARTER: usize = 6;
 
-/// A task, and the cells from there to the first Markdown cell after its answer.
+/// A task, and the cells from there to the first Markdown cell after its answer and its worked solution.
 pub struct Exercise<'a> {
     pub task: &'a Fingerprint,
     pub code: &'a [Fingerprint],
@@ -39,7 +39,9 @@ pub fn exercises(version: &Version) -> impl Iterator<Item = Exercise<'_>> {
     let has_answer = |cells: &[Fingerprint]| cells.iter().any(|it| it.kind == Kind::Answer);
 
     let (mut found, mut start) = (vec![], 0);
-    let mut passages = cells.chunk_by(|_, next| next.kind != Kind::Markdown).peekable();
+    let goes_on =
+        |it: &Fingerprint| it.kind != Kind::Markdown || it.id.starts_with("worked-answer-");
+    let mut passages = cells.chunk_by(|_, next| goes_on(next)).peekable();
     while let Some(passage) = passages.next() {
         // Instructions or a hint may stand between a task and its answer.
         let is_open = passage[0].id.starts_with("exercise-") && !has_answer(passage);

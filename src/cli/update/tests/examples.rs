@@ -106,6 +106,26 @@ fn an_answer_leaves_with_its_task_only_if_the_exercise_is_another() {
 }
 
 #[test]
+fn a_worked_solution_belongs_to_its_exercise() {
+    let exercise = |task: &str, code: &str, worked: &str| {
+        vec![prose("exercise-1", task), answer("answer-1", code), prose("worked-answer-1", worked)]
+    };
+    let base = exercise("**Overload.**", "0", "Old solution.");
+    let mut ours = exercise("**Overload.**", "7", "Old solution.");
+
+    // A copy from before the worked solutions gets one, and keeps its answer.
+    let (merged, findings) = merge(&base[..2], &ours[..2], &base);
+    assert_eq!((sources(&merged), findings), (sources(&ours), vec![]));
+
+    // The student's own cell below the solution leaves with the exercise.
+    ours.push(prose("why", "My notes."));
+    let theirs = exercise("**Unequal servers.**", "0", "New solution.");
+    let (merged, _) = merge(&base, &ours, &theirs);
+    assert_eq!(merged[..3], theirs);
+    assert_eq!(sources(&merged[4..]), sources(&ours));
+}
+
+#[test]
 fn a_task_stays_with_its_answer_across_instructions() {
     let exercise = |number: u8, task: &str, code: &str| {
         let (task_id, answer_id) = (format!("exercise-{number}"), format!("answer-{number}"));
