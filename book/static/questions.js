@@ -1,4 +1,4 @@
-// Checks predictions and numerical answers.
+// Checks predictions and numerical answers, and opens the result of a prediction that is answered.
 {
   /**
    * The number that a reader has written, also as a fraction, with a decimal comma, or with groups of digits.
@@ -21,7 +21,7 @@
     if (within === undefined) {
       const chosen = /** @type {HTMLInputElement | null} */ (question.querySelector("input:checked"));
       if (!chosen) return "Choose one.";
-      return chosen.value === answer ? "✓ Right. Open the result to see why." : "✗ No. Open the result, or try again.";
+      return chosen.value === answer ? "✓ Right." : "✗ No.";
     }
     const text = question.querySelector("input")?.value.trim() ?? "";
     const numbers = numbersIn(text);
@@ -31,8 +31,31 @@
     return isRight ? "✓ Right." : "✗ Not yet.";
   };
 
+  /**
+   * Holds what follows a prediction, so that no animation plays there before the reader has opened the result.
+   * @param {Element} form
+   * @returns {HTMLDetailsElement | undefined} the fold with the result
+   */
+  const holdResult = (form) => {
+    /** @type {Element[]} */
+    const following = [];
+    for (let next = form.nextElementSibling; next && !next.matches("section, .book-questions"); next = next.nextElementSibling) {
+      following.push(next);
+    }
+    const at = following.findIndex((it) => it.matches("details.book-result"));
+    if (at < 0 || !form.querySelector("fieldset")) return undefined;
+
+    const result = /** @type {HTMLDetailsElement} */ (following[at]);
+    const held = following.slice(at).flatMap((it) => [it, ...it.querySelectorAll(".cell")]);
+    const hold = (/** @type {boolean} */ isHeld) => held.forEach((it) => it.toggleAttribute("data-pillars-held", isHeld));
+    hold(!result.open);
+    result.addEventListener("toggle", () => hold(false), { once: true });
+    return result;
+  };
+
   for (const form of document.querySelectorAll("form.book-questions")) {
     form.removeAttribute("hidden");
+    const result = holdResult(form);
     const questions = /** @type {NodeListOf<HTMLElement>} */ (form.querySelectorAll("[data-answer]"));
     /** @type {(question: HTMLElement, text: string) => void} */
     const tell = (question, text) => question.querySelector("output")?.replaceChildren(text);
@@ -40,6 +63,8 @@
     form.addEventListener("submit", (event) => {
       event.preventDefault();
       questions.forEach((question) => tell(question, verdictOn(question)));
+      const isAnswered = [...form.querySelectorAll("fieldset")].every((it) => it.querySelector("input:checked"));
+      if (result && isAnswered) result.open = true;
     });
   }
 }
