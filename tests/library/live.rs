@@ -168,6 +168,100 @@ fn the_verdict_follows_the_run() {
     assert_eq!(signs("at 0: cut 0 1")[1], "?");
 }
 
+/// The lanes of the film that a program's live view shows after a session.
+fn lanes(program: fn(), session: &str) -> Value {
+    let question = json!({ "open": 0, "schedule": session }).to_string();
+    let answer: Value = from_str(&page::answer(&question, &[program])).unwrap();
+    answer["news"]["film"]["lanes"].clone()
+}
+
+fn headline(lane: &Value, time: f64) -> &str {
+    let verdicts = lane["verdicts"].as_array().unwrap();
+    verdicts.iter().rfind(|it| it[0].as_f64().unwrap() <= time).unwrap()[1].as_str().unwrap()
+}
+
+data! { struct Solo { value: Option<i64> } }
+
+impl Actor for Solo {
+    type Object = RegisterSpec;
+    type Message = ();
+
+    fn on_request(&mut self, id: Request, call: RegisterCall, cx: &mut Context<Self>) {
+        if let RegisterCall::Write(new) = call {
+            self.value = Some(new);
+            cx.reply(id, RegisterReply::Written);
+        } else {
+            cx.reply(id, RegisterReply::Value(self.value));
+        }
+    }
+
+    fn on_message(&mut self, _: usize, _: (), _: &mut Context<Self>) {}
+
+    fn label(&self) -> String {
+        format!("holds {}", RegisterReply::Value(self.value))
+    }
+}
+
+fn steady(nodes: usize) -> Scenario {
+    Scenario::nodes(nodes).arrivals(Arrivals::poisson(0.2)).timeout(60.0).until(3000.0)
+}
+
+#[test]
+fn the_verdict_names_a_node_that_has_restarted_without_its_memory() {
+    fn program() {
+        let scenario = steady(1).crash(0, 2500.0..2600.0);
+        LiveView::of("", &System::of(1, |_| Solo { value: None }), &scenario)
+            .beside(&LiveView::of_replicas("", Abd::new, &scenario))
+            .play();
+    }
+    const LOSS: &str = "Node 0 has restarted without its memory.";
+
+    // The second crash is over before the next frame.
+    for session in ["at 1000: crash 0\nat 1500: heal", "at 1501: crash 0\nat 1502: heal 0"] {
+        let lanes = lanes(program, session);
+        assert!(!headline(&lanes[0], 1499.0).contains("restart"));
+        assert!(headline(&lanes[0], 1502.0).ends_with(LOSS));
+        assert!(!headline(&lanes[1], 3000.0).contains("restart"), "a replica has a disk");
+    }
+    let lanes = lanes(program, "at 1000: heal");
+    assert!(!headline(&lanes[0], 2550.0).contains("restart"));
+    assert!(headline(&lanes[0], 2620.0).ends_with(LOSS));
+}
+
+#[test]
+fn a_store_has_no_tick_while_it_answers_nobody() {
+    fn program() {
+        LiveView::of_replicas("", Abd::new, &steady(3)).play();
+    }
+    for fault in ["crash 0 1", "crash 0 1 2", "cut 0\nat 1000: cut 1"] {
+        let lanes = lanes(program, &format!("at 1000: {fault}\nat 2000: heal"));
+        let [before, during, after] = [900.0, 1500.0, 2500.0].map(|at| headline(&lanes[0], at));
+        assert!(before.starts_with('✓') && after.starts_with('✓'), "{fault}: {before} {after}");
+        assert!(during.starts_with("○ The store has answered nobody"), "{fault}: {during}");
+    }
+}
+
+#[test]
+fn cards_say_which_copies_are_behind_and_what_their_clients_get() {
+    fn program() {
+        LiveView::of("", &System::of(2, |_| Solo { value: None }), &steady(2)).play();
+    }
+    let lanes = lanes(program, "at 1000: crash 0");
+    let frame = &lanes[0]["frames"][200];
+    assert_eq!(frame["freshness"], json!(["behind", "up to date"]));
+    assert_eq!(frame["service"], json!(["refuses", "answers"]));
+}
+
+#[test]
+fn a_queue_is_labelled_with_its_load() {
+    fn program() {
+        LiveView::of_queue("", &Queue::mm1(90.0, 100.0), 30.0, 1).play();
+    }
+    let lanes = lanes(program, "at 10: load 1.67\nat 15: servers 3\nat 20: load 1");
+    let labels = Vec::from_iter(lanes[0]["faults"].as_array().unwrap().iter().map(|it| &it[2]));
+    assert_eq!(labels, ["load 1.5", "load 0.501, servers: 3", "servers: 3"]);
+}
+
 #[test]
 fn a_wrong_session_gets_one_sentence() {
     let view = || LiveView::of_replicas("", Abd::new, &busy());

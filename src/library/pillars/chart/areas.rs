@@ -1,8 +1,56 @@
 //! The area under a curve, and stacked areas, which show the parts of a whole over time.
 
+use super::figure::{Canvas, Failure};
+use super::label::Label;
+use super::placing::Area;
 use super::{Chart, Kind, Point};
-use plotters::style::RGBColor;
+use plotters::coord::Shift;
+use plotters::prelude::{BLACK, DrawingArea, RGBColor, WHITE};
+use plotters::style::text_anchor::HPos;
 use std::ops::Range;
+
+/// The size of a name in an area, and the height that it needs.
+const NAME: f64 = 22.0;
+const NAME_HEIGHT: i32 = 30;
+
+/// Writes the name of each stacked area into it, where it is thickest, so that nobody has to match colours with the legend.
+pub(super) fn name_areas<DB: Canvas>(
+    area: &DrawingArea<DB, Shift>,
+    chart: &Chart,
+    plot: &Area,
+    place: &dyn Fn(&Point, f64) -> (i32, i32),
+) -> Result<(), Failure<DB>> {
+    let stack = Vec::from_iter(chart.series.iter().filter_map(|it| match it.kind {
+        Kind::Area(colour) => Some((it, colour)),
+        _ => None,
+    }));
+    for (series, colour) in stack.iter().filter(|_| stack.len() > 1) {
+        let Some(label) = Label::whole(&series.name, NAME, plot.right - plot.left, 1) else {
+            continue;
+        };
+        let edges = |it: &Point| (place(it, 0.0).0, place(it, it.bar).1, place(it, -it.bar).1);
+        let columns = Vec::from_iter(series.points.iter().map(edges));
+
+        // The room for a name that begins at a column: its height and its middle.
+        let room = |first: usize| {
+            let (left, rest) = (columns[first].0, &columns[first..]);
+            let under = &rest[..=rest.iter().position(|it| it.0 >= left + label.width() + 12)?];
+            let top = under.iter().map(|it| it.1).max()?.max(plot.top);
+            let bottom = under.iter().map(|it| it.2).min()?.min(plot.bottom);
+            let right = under.last()?.0;
+            let fits = bottom - top >= NAME_HEIGHT && plot.left <= left && right <= plot.right;
+            fits.then_some((bottom - top, ((left + right) / 2, (top + bottom) / 2)))
+        };
+        let mut rooms = Vec::from_iter((0..columns.len()).filter_map(room));
+        let highest = rooms.iter().map(|it| it.0).max();
+        rooms.retain(|it| Some(it.0) == highest);
+        if let Some(&(_, middle)) = rooms.get(rooms.len() / 2) {
+            let ink = if colour.1 < 128 { WHITE } else { BLACK };
+            label.write_in(&ink, area, HPos::Center, middle)?;
+        }
+    }
+    Ok(())
+}
 
 impl Chart {
     /// Shades the area between 0 and the curve through these points.

@@ -64,6 +64,7 @@ pub fn draw<DB: Canvas>(
             shapes::band(area, &inside, [1.0, -1.0].map(side), colour)?;
         }
     }
+    super::areas::name_areas(area, chart, &inside, &place)?;
     for (i, series) in of_kind(Kind::Histogram) {
         for bar in series.points.iter().filter(|bar| bar.y > 0.0) {
             let corner = |x, y| plot.map_coordinate(&(x, y));

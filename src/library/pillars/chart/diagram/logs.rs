@@ -1,6 +1,7 @@
 //! Replicated logs: a row of boxes for each node, coloured by term.
 
-use super::super::draw::{COLOURS, GRID, INK, TEXT};
+use super::super::draw::{GRID, INK, TEXT};
+use super::super::meaning::neutral;
 use super::super::placing::{Area, Point};
 use super::sketch::{Sketch, light};
 use super::{Diagram, MARGIN, TOP, WIDTH, at_most, listed};
@@ -62,7 +63,7 @@ impl Diagram {
 pub fn boxes(sketch: &mut Sketch, log: &[LogEntry], (x, y): Point, size: i32) {
     for (place, entry) in log.iter().enumerate() {
         let left = x + (size + size / 10) * place as i32;
-        let colour = COLOURS[(entry.term as usize + COLOURS.len() - 1) % (COLOURS.len() - 1)];
+        let colour = neutral(entry.term as usize);
         let (border, width) = if entry.is_committed { (INK, 4) } else { (GRID, 2) };
         let area = Area { left, top: y - size / 2, right: left + size, bottom: y + size / 2 };
         sketch.block(area, light(colour), border, width);

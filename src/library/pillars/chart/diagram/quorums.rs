@@ -1,6 +1,7 @@
 //! Sets of nodes and their intersection.
 
-use super::super::draw::{COLOURS, INK, OUTLINE, TEXT};
+use super::super::draw::{INK, OUTLINE, TEXT};
+use super::super::meaning::{Meaning, neutral};
 use super::super::placing::Area;
 use super::sketch::light;
 use super::{Diagram, MARGIN, TOP, WIDTH, at_most, listed};
@@ -87,14 +88,15 @@ impl Diagram {
             let (x, wide) = (across(*node), (column - 8).min(96));
             let area =
                 Area { left: x - wide / 2, top: TOP, right: x + wide / 2, bottom: height - 20 };
-            sketch.block(area, light(COLOURS[4]), COLOURS[4], 3);
+            sketch.block(area, light(OUTLINE), INK, 3);
         }
         for (node, name) in nodes.iter().enumerate() {
             sketch.text((across(node), middle(0)), name, TEXT, column - 6);
         }
         let radius = (column / 2 - 6).min(32);
         for (row, (name, set)) in sets.iter().enumerate() {
-            let (y, colour) = (middle(row + 1), COLOURS[row % COLOURS.len()]);
+            let y = middle(row + 1);
+            let colour = Meaning::of_name(name).map_or(neutral(row), Meaning::colour);
             sketch.text_to((NAMES, y), name, TEXT, NAMES - MARGIN);
             for node in 0..count {
                 let at = (across(node), y);

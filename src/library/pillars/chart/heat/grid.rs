@@ -2,6 +2,7 @@
 
 use super::super::figure::{Canvas, Failure, PHONE, Picture};
 use super::super::label::{Label, SMALLEST};
+use super::super::meaning::Meaning;
 use super::super::names::{Names, Side};
 use super::super::pen::{COLOURS, Lettering, MARGIN, TEXT, style, width};
 use super::super::placing::Area;
@@ -138,9 +139,11 @@ fn content(map: &HeatMap, square: &Square, size: f64, room: i32) -> Option<Label
 }
 
 /// The hue stands for the text, and the strength for the number. Many different texts are no categories, and get no hues.
-fn colour(square: &Square, texts: &[&str], span: Option<(f64, f64)>) -> RGBColor {
+fn colour(map: &HeatMap, square: &Square, texts: &[&str], span: Option<(f64, f64)>) -> RGBColor {
+    let meanings: Option<Vec<Meaning>> = texts.iter().map(|it| Meaning::of_outcome(it)).collect();
+    let meanings = meanings.filter(|_| map.first_texts.is_empty());
     let hue = match texts.iter().position(|text| *text == square.text) {
-        Some(at) if texts.len() <= HUES => COLOURS[at],
+        Some(at) if texts.len() <= HUES => meanings.map_or(COLOURS[at], |it| it[at].colour()),
         None if square.number.is_none() => return EMPTY,
         None if (1..=HUES).contains(&texts.len()) => RGBColor(110, 110, 110),
         _ => COLOURS[0],
@@ -180,7 +183,7 @@ impl Picture for Grid<'_> {
         for (at, (square, content)) in self.map.squares.iter().zip(&self.contents).enumerate() {
             let Area { left, top, right, bottom } = self.place(at);
             let corners = [(left + 2, top + 2), (right - 2, bottom - 2)];
-            area.draw(&Rectangle::new(corners, colour(square, &texts, span).filled()))?;
+            area.draw(&Rectangle::new(corners, colour(self.map, square, &texts, span).filled()))?;
             let middle = ((left + right) / 2, (top + bottom - content.further()) / 2);
             content.write_in(&BLACK, area, HPos::Center, middle)?;
         }

@@ -199,7 +199,8 @@ impl HeatMap {
     }
 
     /// Gives these texts the first hues: blue, orange and green. Other texts follow in the order in
-    /// which they appear.
+    /// which they appear. Without this call, a map whose texts are all outcomes, such as "works",
+    /// "stale" and "stops", gets the colours that these outcomes have in all pictures.
     pub fn colour_order(self, texts: &[&str]) -> Self {
         Self {
             first_texts: texts.iter().map(|text| printable(text).into_owned()).collect(),

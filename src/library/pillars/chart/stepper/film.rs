@@ -1,6 +1,7 @@
 //! The film of a run: for each step what changes, and for each message the steps between which it travels.
 
 use super::Stepper;
+use super::badges::{Badge, Badges};
 use super::highlights::{Highlight, Highlights};
 use super::lanes::{Lanes, MOST_NODES};
 use super::names::{Kinds, LABEL};
@@ -46,6 +47,8 @@ pub struct Step {
     pub cut: Option<Vec<(usize, usize)>>,
     /// The sets that are seen from this step on, if they change.
     pub highlights: Vec<Highlight>,
+    /// The badges of all nodes from this step on, if one changes.
+    pub badges: Vec<Badge>,
     pub told: Told,
     pub details: Vec<String>,
     /// Whether it is among the steps that explain a failure.
@@ -133,6 +136,12 @@ impl Film {
         );
     }
 
+    /// The badge of a node after a step.
+    pub fn badge(&self, lane: usize, step: usize) -> Badge {
+        let latest = self.steps[..=step].iter().rev().find_map(|it| it.badges.get(lane));
+        latest.copied().unwrap_or_default()
+    }
+
     /// The state of a lane after a step.
     pub fn state(&self, lane: usize, step: usize) -> &State {
         let latest = self.steps[..=step].iter().rev().find_map(|it| it.states.get(&lane));
@@ -173,6 +182,8 @@ struct Camera<'a> {
     kinds: Kinds<'a>,
     cards: Cards<'a>,
     highlights: Highlights<'a>,
+    badges: Badges<'a>,
+    shown_badges: Vec<Badge>,
     /// For each node's lane, the latest moment with its state, and its condition.
     latest: Vec<(Option<&'a Moment>, &'a str)>,
     states: Vec<State>,
@@ -196,6 +207,8 @@ impl<'a> Camera<'a> {
             latest: vec![(None, ""); lanes.nodes.len()],
             states: vec![State::default(); lanes.names.len()],
             highlights: Highlights::default(),
+            badges: Badges::default(),
+            shown_badges: vec![Badge::default(); lanes.nodes.len()],
             calls: BTreeMap::new(),
             sent: BTreeMap::new(),
             ended: vec![],
@@ -211,6 +224,12 @@ impl<'a> Camera<'a> {
             self.follows_clients(moment, number);
             self.follows_messages(moment, number, &mut repeats);
             self.highlights.follow(moment);
+            self.badges.follow(moment);
+        }
+        let badges = Vec::from_iter(self.lanes.nodes.iter().map(|node| self.badges.of(*node)));
+        if badges != self.shown_badges {
+            step.badges.clone_from(&badges);
+            self.shown_badges = badges;
         }
         if moments.iter().any(|it| !it.highlights.is_empty()) {
             step.highlights = self.highlights.shown(self.recording, self.lanes);

@@ -1,6 +1,7 @@
 //! The sets of nodes that a protocol has highlighted, such as quorums, and their overlaps.
 
 use super::lanes::Lanes;
+use crate::chart::meaning::Meaning;
 use crate::text::{cut, printable};
 use pillars_models::tools::cluster::{Moment, Recording};
 use std::collections::BTreeSet;
@@ -12,7 +13,8 @@ const MOST: usize = 3;
 #[derive(Clone, Debug)]
 pub struct Highlight {
     pub lanes: Vec<usize>,
-    /// The number of its colour among those of the charts.
+    /// Whether it belongs to a read or a write. If not, it has the neutral colour with the number `colour`.
+    pub meaning: Option<Meaning>,
     pub colour: usize,
     pub words: String,
 }
@@ -47,7 +49,8 @@ impl<'a> Highlights<'a> {
             }
             shown.push(Highlight {
                 lanes: nodes.iter().filter_map(|it| lanes.node(*it)).collect(),
-                colour: [0, 3, 5][(self.count - self.latest.len() + at) % MOST],
+                meaning: Meaning::of_name(name),
+                colour: (self.count - self.latest.len() + at) % MOST,
                 words: cut(&printable(&words), 200),
             });
         }

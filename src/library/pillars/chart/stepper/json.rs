@@ -2,6 +2,8 @@
 
 use super::film::{Film, Flight, Step};
 use super::states::State;
+use crate::chart::freshness::Freshness;
+use crate::chart::meaning::Meaning;
 use serde_json::{Value, json};
 
 impl Film {
@@ -14,6 +16,7 @@ impl Film {
             "steps": self.steps.iter().map(step).collect::<Vec<_>>(),
             "flights": self.flights.iter().map(flight).collect::<Vec<_>>(),
             "kinds": self.kinds,
+            "meanings": Vec::from_iter(self.kinds.iter().map(|it| named(Meaning::of_name(it)))),
             "notes": self.notes,
             "opensAt": if self.opens_at_end { self.steps.len() - 1 } else { 0 },
         })
@@ -21,15 +24,19 @@ impl Film {
 }
 
 fn step(step: &Step) -> Value {
-    let Step { time, clock, states, cut, highlights, told, details, is_cause } = step;
+    let Step { time, clock, states, cut, highlights, badges, told, details, is_cause } = step;
     let highlights = highlights
         .iter()
-        .map(|it| json!({ "lanes": it.lanes, "colour": it.colour, "words": it.words }));
+        .map(|it| json!({ "lanes": it.lanes, "meaning": named(it.meaning), "colour": it.colour, "words": it.words }));
+    let badges = badges.iter().map(|it| {
+        sparse(json!({ "freshness": it.freshness.map(Freshness::words), "hasForgotten": it.has_forgotten }))
+    });
     let states: Vec<Value> = states.iter().map(|(lane, it)| json!([lane, state(it)])).collect();
     sparse(json!({
         "time": rounded(*time), "clock": clock, "states": states, "cut": cut.as_ref().map(|links| json!({ "links": links })),
         "sentence": told.sentence, "event": told.event, "kind": told.kind, "result": told.result, "lanes": told.lanes,
         "details": details, "isAlarm": told.is_alarm, "isCause": is_cause, "highlights": Vec::from_iter(highlights),
+        "badges": Vec::from_iter(badges),
     }))
 }
 
@@ -54,6 +61,10 @@ fn flight(flight: &Flight) -> Value {
         "from": from, "to": to, "sent": sent, "end": end, "isLost": is_lost, "isRepeat": is_repeat,
         "kind": kind, "label": label, "text": (text != label).then_some(text),
     }))
+}
+
+fn named(meaning: Option<Meaning>) -> Option<String> {
+    meaning.map(|it| format!("{it:?}"))
 }
 
 /// Further digits would not be seen, and do not compress.

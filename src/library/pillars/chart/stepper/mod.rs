@@ -1,5 +1,6 @@
 //! The moving picture of a protocol. A [`Recording`] becomes a film of steps here, which the scripts in `screen` draw.
 
+mod badges;
 mod causes;
 mod film;
 mod highlights;
@@ -27,8 +28,10 @@ pub(crate) use film::{Film, Step};
 pub(crate) static PROJECTOR: Projector = Projector::new(
     "run",
     &[
+        include_str!("screen/colours.js"),
         include_str!("screen/film.js"),
         include_str!("screen/nodes.js"),
+        include_str!("screen/seating.js"),
         include_str!("screen/flights.js"),
         include_str!("screen/highlights.js"),
         include_str!("screen/stage.js"),

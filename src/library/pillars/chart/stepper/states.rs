@@ -1,6 +1,7 @@
 //! What the card of a node or a client says.
 
 use super::names::brief;
+use crate::chart::meaning::Meaning;
 use crate::fields::{items, labelled, leaves, split, state};
 use crate::text::{counted, cut, printable};
 use pillars_models::tools::cluster::{Cause, Countdown, LogEntry, Moment, NodeView, Recording};
@@ -25,6 +26,9 @@ pub enum Tone {
     Success,
     Failure,
     Unanswered,
+    /// The label itself says that the node has the new value, or an old one.
+    New,
+    Old,
 }
 
 impl Tone {
@@ -32,7 +36,21 @@ impl Tone {
         match label.chars().next()? {
             '✓' => Some(Self::Success),
             '✗' => Some(Self::Failure),
-            _ => None,
+            _ => match (first_word(label), heading(label)) {
+                ("new", _) | (_, "up to date") => Some(Self::New),
+                ("old" | "stale" | "behind", _) => Some(Self::Old),
+                _ => None,
+            },
+        }
+    }
+
+    pub const fn meaning(self) -> Meaning {
+        match self {
+            Self::Success => Meaning::Right,
+            Self::Failure => Meaning::Wrong,
+            Self::Unanswered => Meaning::Down,
+            Self::New => Meaning::Write,
+            Self::Old => Meaning::Stale,
         }
     }
 }

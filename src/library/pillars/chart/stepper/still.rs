@@ -5,6 +5,8 @@ use super::states::Tone;
 use crate::chart::diagram::boxes;
 use crate::chart::diagram::sketch::light;
 use crate::chart::draw::{COLOURS, GRID, INK, MARGIN, OUTLINE, TEXT, TITLE};
+use crate::chart::freshness::Freshness;
+use crate::chart::meaning::{Meaning, neutral};
 use crate::chart::placing::{Area, Point};
 use crate::chart::still::{Sheet, Still, WIDTH};
 use crate::text::{counted, cut};
@@ -21,9 +23,6 @@ const SMALL: f64 = 24.0;
 const LABELS: i32 = 250;
 const LOGS: i32 = 720;
 const LANES: i32 = 170;
-
-/// The colours of roles, as in `screen/nodes.js`.
-const ROLES: [usize; 6] = [4, 0, 2, 3, 1, 5];
 
 impl Still {
     pub fn of_run(film: &Film) -> Self {
@@ -93,18 +92,27 @@ impl Still {
             self.sheet.sketch.text((x, self.height + 10), &(index + 1).to_string(), 20.0, BOX);
         }
         self.height += if longest > 0 { 26 } else { 0 };
-        for (name, state) in film.lanes.names.iter().zip(states) {
+        for (lane, (name, state)) in film.lanes.names.iter().zip(states).enumerate() {
             let y = self.height + NODE / 2;
-            let tone = state.tone.map(|tone| if tone == Tone::Success { 2 } else { 1 });
-            let tint = tone
-                .or(state.role.map(|role| ROLES[role % ROLES.len()]))
-                .map(|it| light(COLOURS[it]));
+            let badge = film.badge(lane, step);
+            let freshness = badge.freshness.map(|it| match it {
+                Freshness::UpToDate => Meaning::Write,
+                Freshness::Behind => Meaning::Stale,
+            });
+            let meaning = state.tone.map(Tone::meaning).or(freshness);
+            let tint = meaning.map(Meaning::colour).or(state.role.map(neutral)).map(light);
             if let Some(tint) = tint.filter(|_| state.condition.is_empty()) {
                 let area = Area { left: MARGIN, top: y - BOX / 2, right, bottom: y + BOX / 2 };
                 self.sheet.sketch.block(area, tint, tint, 1);
             }
-            let words =
+            let mut words =
                 if state.condition.is_empty() { state.words() } else { state.condition.clone() };
+            if let Some(freshness) = badge.freshness {
+                words = format!("{}: {words}", freshness.words());
+            }
+            if badge.has_forgotten {
+                words = format!("lost its memory; {words}");
+            }
             self.sheet.sketch.text_from((MARGIN + 12, y), name, TEXT, LABELS - MARGIN - 30);
             self.sheet.sketch.text_from((LABELS, y), &cut(&words, 70), TEXT, right - LABELS - 10);
             let entries =
@@ -120,7 +128,8 @@ impl Still {
     fn highlights(&mut self, film: &Film, step: usize) {
         let latest = film.steps[..=step].iter().rfind(|it| !it.highlights.is_empty());
         for set in latest.iter().flat_map(|it| &it.highlights) {
-            self.sheet.sketch.dot((MARGIN + 22, self.height), 10, COLOURS[set.colour]);
+            let colour = set.meaning.map_or(neutral(set.colour), Meaning::colour);
+            self.sheet.sketch.dot((MARGIN + 22, self.height), 10, colour);
             self.sheet.sketch.text_from(
                 (MARGIN + 44, self.height),
                 &set.words,
@@ -168,7 +177,13 @@ impl Still {
         for flight in film.flights.iter().filter(is_drawn).take(ARROWS) {
             let end = flight.end.filter(|it| has_row(*it));
             let from = (x(flight.from), y(flight.sent));
-            self.arrow(flight, from, (x(flight.to), end.map_or(from.1 + pitch, y)), end.is_some());
+            self.arrow(
+                film,
+                flight,
+                from,
+                (x(flight.to), end.map_or(from.1 + pitch, y)),
+                end.is_some(),
+            );
         }
         let left = x(lanes as usize - 1) + 50;
         for &number in rows {
@@ -192,8 +207,11 @@ impl Still {
     }
 
     /// A message that arrives reaches its lane. One that is lost ends in a cross half a lane before it, and any other is a stub.
-    fn arrow(&mut self, flight: &Flight, from: Point, to: Point, ends: bool) {
-        let colour: RGBColor = flight.kind.map_or(OUTLINE, |kind| COLOURS[kind % 6]);
+    fn arrow(&mut self, film: &Film, flight: &Flight, from: Point, to: Point, ends: bool) {
+        let colour: RGBColor = flight.kind.map_or(OUTLINE, |kind| {
+            let meaning = film.kinds.get(kind).and_then(|name| Meaning::of_name(name));
+            meaning.map_or(neutral(kind), Meaning::colour)
+        });
         let length = f64::from(to.0 - from.0).hypot(f64::from(to.1 - from.1));
         let along = |part: f64| {
             let between = |a: i32, b: i32| a + (part * f64::from(b - a)) as i32;

@@ -7,9 +7,9 @@ use pillars_core::sorting::sort_numbers;
 
 use std::ops::Range;
 
-/// Fresh, stale, refused and unanswered. They differ in lightness too.
+/// Fresh, stale, refused and unanswered. A client is left without an answer in both of the last two, so both are grey.
 pub const COLOURS: [(u8, u8, u8); 4] =
-    [(92, 190, 160), (248, 206, 84), (204, 68, 44), (96, 96, 108)];
+    [(64, 182, 150), (248, 200, 84), (176, 176, 184), (96, 96, 108)];
 
 /// Indexes of a colour and of the patterns of lines. A group keeps its colour, and a quantity its pattern.
 const BLACK: usize = 6;

@@ -1,22 +1,37 @@
 //! One design in a live view, and its run under the reader's interventions.
 
 use super::script::{Action, Intervention};
+use crate::chart::freshness::Freshness;
 use crate::experiment::OverTime;
 use crate::tools::cluster::Scenario;
 use crate::tools::consistency::Verdict;
 use crate::work::Queue;
 use pillars_core::tempo::Tempo;
 use pillars_core::traffic::Traffic;
+use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 /// The most frames of a run.
 const FRAMES: f64 = 300.0;
 
-/// The verdict on a history, and the operation that has no place in it, if one is known.
-pub type Judged = (Verdict, Option<String>);
+/// What the history of a cluster's run shows.
+pub struct Judged {
+    pub verdict: Verdict,
+    /// The operation that has no place in the history, if one is known.
+    pub culprit: Option<String>,
+    /// For each frame and each node, whether its copy is up to date.
+    pub freshness: Vec<Vec<Option<Freshness>>>,
+}
 
-/// Simulates a scenario, and checks its history.
-pub type Simulate = Arc<dyn Fn(&Scenario) -> (Traffic, Judged) + Send + Sync>;
+/// A node starts again after a crash, without its memory.
+pub struct Restart {
+    pub at: f64,
+    pub node: usize,
+}
+
+/// Simulates a scenario that has this time between its frames, and checks its history.
+pub type Simulate = Arc<dyn Fn(&Scenario, f64) -> (Traffic, Judged) + Send + Sync>;
 
 #[derive(Clone)]
 pub struct Design {
@@ -26,8 +41,18 @@ pub struct Design {
 
 #[derive(Clone)]
 pub enum Model {
-    Cluster { scenario: Box<Scenario>, nodes: Vec<String>, simulate: Simulate },
-    Queue { queue: Box<Queue>, until: f64, seed: u64 },
+    /// A crash erases the memory of the `volatile` nodes. That of a `Replica` counts as stored on disk.
+    Cluster {
+        scenario: Box<Scenario>,
+        nodes: Vec<String>,
+        volatile: Vec<usize>,
+        simulate: Simulate,
+    },
+    Queue {
+        queue: Box<Queue>,
+        until: f64,
+        seed: u64,
+    },
 }
 
 impl Model {
@@ -48,6 +73,51 @@ impl Model {
     /// The names of a cluster's nodes.
     pub fn nodes(&self) -> &[String] {
         if let Self::Cluster { nodes, .. } = self { nodes } else { &[] }
+    }
+
+    /// The nodes that lose their memory in a crash.
+    pub fn volatile(&self) -> &[usize] {
+        if let Self::Cluster { volatile, .. } = self { volatile } else { &[] }
+    }
+
+    /// A queue's load with one server and its usual arrivals.
+    pub fn offered_load(&self) -> Option<f64> {
+        if let Self::Queue { queue, .. } = self { Some(queue.offered_load()) } else { None }
+    }
+
+    /// The restarts in which a node has lost its memory.
+    pub fn restarts(&self, script: &[Intervention], run: &Traffic) -> Vec<Restart> {
+        // A crash may be over before the next frame, so the reader's own are taken from the session.
+        let (mut crashes, mut restarts) = (BTreeMap::new(), vec![]);
+        for Intervention { at, action } in script {
+            match action {
+                Action::Crash(nodes) => {
+                    nodes.iter().for_each(|node| _ = crashes.entry(*node).or_insert(*at));
+                }
+                Action::Heal(nodes) => crashes.retain(|node, since| {
+                    let is_healed = nodes.is_empty() || nodes.contains(node);
+                    if is_healed && *since < *at {
+                        restarts.push(Restart { at: *at, node: *node });
+                    }
+                    !is_healed
+                }),
+                _ => {}
+            }
+        }
+
+        // Those of the scenario are seen in the frames.
+        for (number, pair) in run.frames.windows(2).enumerate() {
+            let at = (number + 1) as f64 * self.frame();
+            let is_back = |node: &usize| {
+                pair[0].conditions[*node] == "down" && pair[1].conditions[*node] != "down"
+            };
+            restarts
+                .extend((0..self.nodes().len()).filter(is_back).map(|node| Restart { at, node }));
+        }
+
+        let end = run.broken.as_ref().map_or(run.until, |(at, _)| *at);
+        restarts.retain(|it| it.at <= end && self.volatile().contains(&it.node));
+        restarts
     }
 
     /// What keeps two models from getting the same requests and faults.
@@ -96,7 +166,7 @@ impl Model {
         let (traffic, verdict) = match self {
             Self::Cluster { scenario, simulate, .. } => {
                 let (traffic, verdict) =
-                    simulate(&disturbed(scenario, script).filmed(self.frame()));
+                    simulate(&disturbed(scenario, script).filmed(self.frame()), self.frame());
                 (traffic, Some(verdict))
             }
             Self::Queue { queue, until, seed } => {
@@ -108,7 +178,10 @@ impl Model {
                         _ => {}
                     }
                 }
-                (queue.disturbed(*until, self.frame(), *seed, &tempo, &shifts), None)
+                let mut traffic = queue.disturbed(*until, self.frame(), *seed, &tempo, &shifts);
+                traffic.faults.retain(|(_, label)| !label.starts_with("load"));
+                traffic.faults.extend(unusual_loads(queue, &tempo, &shifts, *until));
+                (traffic, None)
             }
         };
 
@@ -116,6 +189,27 @@ impl Model {
         (results.counts_ends, results.is_in_ms) = (true, verdict.is_some());
         (results, verdict)
     }
+}
+
+/// The periods in which the reader has changed a queue's arrivals, each labelled with its load λ / (c μ).
+fn unusual_loads(
+    queue: &Queue,
+    tempo: &Tempo,
+    shifts: &[(f64, usize)],
+    until: f64,
+) -> Vec<(Range<f64>, String)> {
+    let shifts = [&[(0.0, queue.servers())], shifts].concat();
+    let mut periods = vec![];
+    for (changed, _) in tempo.periods(until) {
+        let ends = shifts.iter().skip(1).map(|(from, _)| *from).chain([until]);
+        for ((from, servers), to) in shifts.iter().zip(ends) {
+            let during = changed.start.max(*from)..changed.end.min(to);
+            let load = queue.offered_load() * tempo.at(during.start) / *servers as f64;
+            let load: f64 = format!("{load:.2e}").parse().unwrap_or(load);
+            periods.extend((!during.is_empty()).then(|| (during, format!("load {load}"))));
+        }
+    }
+    periods
 }
 
 /// The scenario with the interventions. A fault lasts until it is healed, or the clients stop.

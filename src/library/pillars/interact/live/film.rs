@@ -1,22 +1,26 @@
 //! The film of a session, and the still that print gets.
 
-use super::design::{Design, Judged};
+use super::cards;
+use super::design::{Design, Restart};
 use super::script::Intervention;
+use super::verdicts::verdicts;
 use crate::chart::Panels;
+use crate::chart::freshness::Freshness;
 use crate::display::motion::Projector;
 use crate::display::{Bundle, Rich as _};
 use crate::experiment::over_time::{COLOURS, OverTime, Summary};
 use crate::text::{content, cut};
-use crate::tools::consistency::Verdict;
 use pillars_core::doubt::{Doubt, with_doubts};
 use pillars_core::sim::replicate::in_parallel;
-use pillars_core::traffic::{Attempt, Fate, Frame, Traffic};
+use pillars_core::traffic::Frame;
 use serde_json::{Value, json};
 
 pub static PROJECTOR: Projector = Projector::new(
     "live",
     &[
+        include_str!("../../chart/stepper/screen/colours.js"),
         include_str!("../../chart/stepper/screen/nodes.js"),
+        include_str!("../../chart/stepper/screen/seating.js"),
         include_str!("screen/film.js"),
         include_str!("screen/cluster.js"),
         include_str!("screen/queue.js"),
@@ -46,15 +50,22 @@ struct Lane {
     results: OverTime,
     /// Each holds from its time on.
     verdicts: Vec<(f64, String)>,
+    restarts: Vec<Restart>,
+    /// For each frame of a cluster, that of each node.
+    freshness: Vec<Vec<Option<Freshness>>>,
 }
 
 impl Film {
     pub fn of(designs: &[Design], script: &[Intervention]) -> Self {
         let lane = |at: usize| {
             let design = designs[at].clone();
-            let (results, verdict) = design.model.run(script, design.model.frame());
-            let verdicts = verdict.map_or(vec![], |it| verdicts(results.first_run(), &it));
-            Lane { design, results, verdicts }
+            let (results, judged) = design.model.run(script, design.model.frame());
+            let restarts = design.model.restarts(script, results.first_run());
+            let window = WINDOW as f64 * design.model.frame();
+            let (verdicts, freshness) = judged.map_or_else(Default::default, |it| {
+                (verdicts(results.first_run(), &it, &restarts, window), it.freshness)
+            });
+            Lane { design, results, verdicts, restarts, freshness }
         };
         let (lanes, doubts) = with_doubts(|| in_parallel(designs.len(), lane));
         Self { lanes, script: script.iter().map(ToString::to_string).collect(), doubts }
@@ -116,6 +127,9 @@ impl Lane {
         let mut lane = json!({
             "name": self.design.name,
             "nodes": self.design.model.nodes(),
+            "volatile": self.design.model.volatile(),
+            "offeredLoad": self.design.model.offered_load(),
+            "restarts": Value::from_iter(self.restarts.iter().map(|it| json!([it.at, it.node]))),
             "verdicts": self.verdicts,
             "attempts": curve(&|it| it.attempts.into()),
             "hasRetries": self.results.has_retries(),
@@ -124,8 +138,20 @@ impl Lane {
         });
         lane["outcomes"] = self.results.outcome_names().into_iter().map(outcome).collect();
         lane["faults"] = self.results.shaded().into_iter().map(fault).collect();
-        lane["frames"] = self.results.first_run().frames.iter().map(frame).collect();
+        lane["frames"] = self.frames().into();
         lane
+    }
+
+    fn frames(&self) -> Vec<Value> {
+        let run = self.results.first_run();
+        let mut frames = Vec::from_iter(run.frames.iter().map(frame));
+        let service = cards::service(run, self.design.model.frame(), WINDOW);
+        for ((frame, freshness), service) in frames.iter_mut().zip(&self.freshness).zip(service) {
+            frame["freshness"] =
+                freshness.iter().map(|it| it.map_or("", Freshness::words)).collect();
+            frame["service"] = service.into();
+        }
+        frames
     }
 }
 
@@ -144,35 +170,4 @@ fn frame(frame: &Frame) -> Value {
 /// To three significant digits.
 fn rounded(number: Option<f64>) -> Value {
     number.and_then(|it| format!("{it:.2e}").parse::<f64>().ok()).into()
-}
-
-/// What is known about the history as time goes on.
-fn verdicts(run: &Traffic, (verdict, culprit): &Judged) -> Vec<(f64, String)> {
-    let first = |is: fn(&&Attempt) -> bool| {
-        run.attempts.iter().filter(is).map(|it| it.ended).reduce(f64::min)
-    };
-    let (violated, is_decided) = match verdict {
-        Verdict::Linearizable { .. } => (None, true),
-        Verdict::Violation(it) => (Some(it.at), it.shortest),
-        Verdict::Unknown { .. } => (None, false),
-    };
-    // A stale read is a violation, whether or not the checker has come so far.
-    let violated =
-        violated.into_iter().chain(first(|it| it.fate == Some(Fate::Stale))).reduce(f64::min);
-    let so_far = match is_decided {
-        true => "✓ Linearizable so far.",
-        false => "? Too many operations overlap to check linearizability.",
-    };
-
-    let culprit = culprit.as_ref().map_or(String::new(), |it| format!(": {it}"));
-    let mut all = vec![(0.0, "? No request has been answered.".to_owned())];
-    all.extend(first(|it| it.latency().is_some()).map(|at| (at, so_far.to_owned())));
-    all.extend(violated.map(|at| (at, format!("✗ Not linearizable since {at:.0} ms{culprit}."))));
-    all.extend(
-        run.broken
-            .iter()
-            .map(|(at, name)| (*at, format!("✗ The run breaks “{name}” at {at:.0} ms, and ends."))),
-    );
-    all.retain(|(at, _)| *at <= run.until);
-    all
 }

@@ -1,9 +1,11 @@
 //! A live view: a system under load, which the reader disturbs while it runs. The browser only plays a film.
 //! For each intervention it sends the whole session, and gets the film of a new simulation.
 
+mod cards;
 mod design;
 mod film;
 mod script;
+mod verdicts;
 
 use crate::display::{Bundle, Rich};
 use crate::experiment::OverTime;
@@ -54,11 +56,14 @@ impl LiveView {
     #[track_caller]
     pub fn of<O: Service>(name: &str, system: &System<O>, scenario: &Scenario) -> Self {
         let own = system.clone();
+        let nodes = system.unstarted().into_iter().enumerate();
+        let volatile = nodes.filter(|(_, (_, it))| !it.is_persistent()).map(|(node, _)| node);
         Self::cluster(
             name,
             system.roles(),
+            volatile.collect(),
             scenario,
-            Arc::new(move |it| judged(&own.outcome(it, 0))),
+            Arc::new(move |it, frame| judged(&own.outcome(it, 0), frame)),
         )
     }
 
@@ -73,7 +78,13 @@ impl LiveView {
         scenario: &Scenario,
     ) -> Self {
         let roles = [("node".to_owned(), 0..scenario.extent().0)];
-        Self::cluster(name, &roles, scenario, Arc::new(move |it| judged(&it.run(&replica, 0))))
+        Self::cluster(
+            name,
+            &roles,
+            vec![],
+            scenario,
+            Arc::new(move |it, frame| judged(&it.run(&replica, 0), frame)),
+        )
     }
 
     /// A queue, whose load and servers you change. It starts empty, and runs to the time `until`.
@@ -90,6 +101,7 @@ impl LiveView {
     fn cluster(
         name: &str,
         roles: &[(String, Range<usize>)],
+        volatile: Vec<usize>,
         scenario: &Scenario,
         simulate: Simulate,
     ) -> Self {
@@ -98,7 +110,10 @@ impl LiveView {
             .iter()
             .flat_map(|(role, nodes)| nodes.clone().map(move |node| format!("{role} {node}")))
             .collect();
-        Self::single(name, Model::Cluster { scenario: Box::new(scenario.clone()), nodes, simulate })
+        Self::single(
+            name,
+            Model::Cluster { scenario: Box::new(scenario.clone()), nodes, volatile, simulate },
+        )
     }
 
     fn single(name: &str, model: Model) -> Self {
@@ -136,8 +151,8 @@ impl LiveView {
     /// | `slow 2 by 5` | its services take five times as long, or its links if it has no service time |
     /// | `cut 0 1` | these nodes are partitioned from the others |
     /// | `deafen 0` | it can send to the others, but not receive from them |
-    /// | `heal 0`, `heal` | the faults of this node, or of all, are over; crashed nodes restart |
-    /// | `load 1.5` | the load is 1.5 times the usual one |
+    /// | `heal 0`, `heal` | the faults of this node, or of all, are over; crashed nodes restart, and an actor then has only its disk |
+    /// | `load 1.5` | requests arrive at 1.5 times the usual rate; the view of a queue shows the load that results |
     /// | `servers 2` | a queue has two servers; one that leaves first finishes its job |
     ///
     /// # Panics
@@ -193,7 +208,7 @@ pub(super) fn news(film: &Film, turn: usize, asked: Option<&str>, trouble: Optio
     news
 }
 
-fn judged<O: Workload>(run: &Outcome<O>) -> (Traffic, Judged) {
+fn judged<O: Workload>(run: &Outcome<O>, frame: f64) -> (Traffic, Judged) {
     let verdict = run.hurried_checker().check(&O::default(), &run.history);
     let culprit = match &verdict {
         Verdict::Violation(it) if it.shortest => Some(format!(
@@ -203,7 +218,9 @@ fn judged<O: Workload>(run: &Outcome<O>) -> (Traffic, Judged) {
         )),
         _ => None,
     };
-    (run.traffic(), (verdict, culprit))
+    let traffic = run.traffic();
+    let freshness = cards::freshness::<O>(&run.history, &traffic, frame);
+    (traffic, Judged { verdict, culprit, freshness })
 }
 
 impl Rich for LiveView {

@@ -1,10 +1,10 @@
 // The space-time diagram. Time runs down, and each step has a row with its words, so no two labels meet.
 import { between, clamp, html, set, svg } from "../../../display/motion/elements.js";
-import { arrow, ink, sign } from "./film.js";
+import { arrow } from "./film.js";
 import { roleColour } from "./nodes.js";
 
 // The height of a row in pixels, and of one that is folded.
-const [ROW, FOLDED] = [37, 5];
+const [ROW, FOLDED] = [33, 5];
 
 export class Diagram {
   // What is drawn: a step, and whether the rows are folded.
@@ -112,7 +112,7 @@ export class Diagram {
       const tip = start.map((value, axis) => between(value, whole[axis], part));
       const d = arrow(start, tip, end === undefined ? "none" : isLost ? "cross" : "head");
       const isDim = this.run.hasCauses ? isFaint(end ?? sent) || end === undefined : sent > now;
-      lines.append(svg("path", { d, stroke: ink(kind), class: isDim ? "flight faint" : "flight", "data-now": end === now }));
+      lines.append(svg("path", { d, stroke: this.run.ink(kind), class: isDim ? "flight faint" : "flight", "data-now": end === now }));
     }
     for (const at of shown) {
       const look = { r: isFaint(at) ? 2 : 3.5, class: steps[at].isAlarm ? "dot alarm" : isFaint(at) ? "dot faint" : "dot" };
@@ -154,7 +154,7 @@ export class Diagram {
    */
   row(at, isNow, isFaint) {
     const { clock, event = "", kind, result, isAlarm, sentence } = this.run.film.steps[at];
-    const first = html("span", { class: "line" }, ...(kind === undefined ? [] : [sign(kind)]), event);
+    const first = html("span", { class: "line" }, ...(kind === undefined ? [] : [this.run.sign(kind)]), event);
     const second = html("b", { class: "line" }, result ?? "");
     const left = this.gutter + this.gap * this.run.film.lanes.length + 6;
     const words = html("span", { class: "words", style: `left:${left}px` }, ...[first, second].filter((it) => it.textContent));

@@ -1,5 +1,8 @@
 // The film of a run, as json.rs writes it. Values that are empty or false are left out.
-import { between, colour, shape, svg } from "../../../display/motion/elements.js";
+import { between, shape, svg } from "../../../display/motion/elements.js";
+import { hue } from "./colours.js";
+
+/** @typedef {import("./colours.js").Meaning} Meaning */
 
 /**
  * @typedef {object} Film
@@ -10,6 +13,7 @@ import { between, colour, shape, svg } from "../../../display/motion/elements.js
  * @property {Step[]} steps the first is the start
  * @property {Flight[]} flights
  * @property {string[]} kinds the names of the kinds of message
+ * @property {(Meaning | null)[]} meanings of the kinds, if they belong to reads or writes
  * @property {string[]} notes what is left out
  * @property {number} opensAt
  *
@@ -19,6 +23,7 @@ import { between, colour, shape, svg } from "../../../display/motion/elements.js
  * @property {[number, State][]} [states] the lanes that change, each with its new state
  * @property {{links: [number, number][]}} [cut] the links that are cut from here on
  * @property {Highlight[]} [highlights] the sets that are seen from here on
+ * @property {Pick<State, "freshness" | "hasForgotten">[]} [badges] those of all nodes from here on
  * @property {string} [sentence]
  * @property {string} [event] what happens, in a few words
  * @property {number} [kind] of the message in the event
@@ -28,13 +33,15 @@ import { between, colour, shape, svg } from "../../../display/motion/elements.js
  * @property {boolean} [isAlarm]
  * @property {boolean} [isCause] whether it explains the failure
  *
- * @typedef {{lanes: number[], colour: number, words: string}} Highlight
+ * @typedef {{lanes: number[], meaning: Meaning | null, colour: number, words: string}} Highlight
  *
  * @typedef {object} State
  * @property {string} [heading]
  * @property {string[]} [facts]
  * @property {number} [role] the number of its colour
- * @property {"Success" | "Failure" | "Unanswered"} [tone]
+ * @property {"Success" | "Failure" | "Unanswered" | "New" | "Old"} [tone]
+ * @property {string} [freshness] "up to date" or "behind"
+ * @property {boolean} [hasForgotten] whether it has restarted without its memory
  * @property {string} [condition] such as "down"
  * @property {{skipped: number, compacted: number, entries: [string, boolean][]}} [log] terms, and whether committed
  * @property {[string, number, number | null]} [timer] its text, and when it was set and is due
@@ -67,9 +74,16 @@ export class Run {
     this.cuts = [];
     /** @type {Highlight[][]} */
     this.highlights = [];
+    /** @type {State[]} */
+    const own = [];
+    /** @type {Step["badges"]} */
+    let badges;
     for (const step of film.steps) {
       const states = [...(this.states.at(-1) ?? [])];
-      for (const [lane, state] of step.states ?? []) states[lane] = state;
+      for (const [lane, state] of step.states ?? []) own[lane] = state;
+      badges = step.badges ?? badges;
+      const changed = [...(step.states ?? []).map(([lane]) => lane), ...(step.badges ?? []).keys()];
+      for (const lane of changed) states[lane] = { ...own[lane], ...badges?.[lane] };
       this.states.push(states);
       this.highlights.push(step.highlights ?? this.highlights.at(-1) ?? []);
       this.cuts.push(step.cut?.links ?? this.cuts.at(-1) ?? []);
@@ -90,18 +104,20 @@ export class Run {
     const [before, after] = [Math.floor(position), Math.ceil(position)].map((step) => this.film.steps[step].time);
     return between(before, after, (position % 1) / TURN);
   }
-}
 
-/** @param {number | undefined} kind */
-export const ink = (kind) => (kind === undefined ? "currentColor" : colour(kind));
+  /** @param {number | undefined} kind */
+  ink(kind) {
+    return kind === undefined ? "currentColor" : hue(kind, this.film.meanings[kind]);
+  }
 
-/**
- * The sign of a kind of message. That of a call or an answer is a ring.
- * @param {number | undefined} kind
- */
-export function sign(kind) {
-  const look = kind === undefined ? { fill: "var(--paper)", stroke: "currentColor", "stroke-width": 2 } : { fill: colour(kind) };
-  return svg("svg", { viewBox: "-7 -7 14 14", class: "sign", "aria-hidden": true }, svg("path", { d: shape(kind ?? 0), ...look }));
+  /**
+   * The sign of a kind of message. That of a call or an answer is a ring.
+   * @param {number | undefined} kind
+   */
+  sign(kind) {
+    const look = kind === undefined ? { fill: "var(--paper)", stroke: "currentColor", "stroke-width": 2 } : { fill: this.ink(kind) };
+    return svg("svg", { viewBox: "-7 -7 14 14", class: "sign", "aria-hidden": true }, svg("path", { d: shape(kind ?? 0), ...look }));
+  }
 }
 
 /**

@@ -16,7 +16,7 @@ export class Traffic {
 
   /**
    * @param {Run} run
-   * @param {(flight: Flight) => number} length of its link in pixels
+   * @param {(flight: Flight, step: number) => number} length of its link after a step, in pixels
    * @param {boolean} isBoard on which a message that never arrives may still be delivered
    */
   constructor(run, length, isBoard) {
@@ -46,7 +46,7 @@ export class Traffic {
     /** @type {Map<Flight, number>} */
     const places = new Map();
     for (const flights of links.values()) {
-      const gap = Math.min(0.3, SPACING / this.length(flights[0]));
+      const gap = Math.min(0.3, SPACING / this.length(flights[0], step));
       const latest = flights.filter((it) => it.sent === step && it.end !== step).slice(-2);
       flights.sort((one, other) => (one.end ?? 1e9) - (other.end ?? 1e9) || other.sent - one.sent);
       // Two messages are enough to show that some never arrive.

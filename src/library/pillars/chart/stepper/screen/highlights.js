@@ -1,19 +1,22 @@
 // The sets of nodes that a protocol has highlighted: a frame around each member, and a line of words.
-import { colour, html, svg } from "../../../display/motion/elements.js";
+import { html, svg } from "../../../display/motion/elements.js";
+import { hue } from "./colours.js";
 
 // The width of a frame in pixels. A node in two sets has one frame inside the other.
-const FRAME = 6;
+const FRAME = 4;
 
 export class Highlights {
   /** @type {import("./film.js").Highlight[] | undefined} */
   drawn;
+  /** @type {import("./nodes.js").Box[] | undefined} */
+  boxes;
 
   /** @param {import("./film.js").Run} run */
   constructor(run) {
     const most = Math.max(...run.highlights.map((sets) => sets.length));
     this.margin = FRAME * most;
     this.frames = svg("g");
-    this.element = html("div", { class: "highlights", hidden: !most, style: `min-height:${34 * most - 15}px` });
+    this.element = html("div", { class: "highlights", hidden: !most, style: `min-height:${32 * most - 16}px` });
   }
 
   /**
@@ -21,20 +24,23 @@ export class Highlights {
    * @param {import("./nodes.js").Box[]} boxes
    */
   draw(sets, boxes) {
-    if (sets === this.drawn) return;
-    this.drawn = sets;
+    if (sets === this.drawn && boxes === this.boxes) return;
+    [this.drawn, this.boxes] = [sets, boxes];
     this.frames.replaceChildren();
     sets.forEach((set, at) => {
       const lanes = [...set.lanes, ...(set.lanes.length > 2 ? [set.lanes[0]] : [])];
       const points = lanes.map((lane) => `${boxes[lane].x},${boxes[lane].y}`).join(" ");
-      this.frames.prepend(svg("polyline", { class: "band", points, stroke: colour(set.colour) }));
+      this.frames.prepend(svg("polyline", { class: "band", points, stroke: hue(set.colour, set.meaning) }));
       for (const lane of set.lanes) {
         const out = FRAME * (0.5 + sets.slice(0, at).filter((it) => it.lanes.includes(lane)).length);
         const [width, height] = [boxes[lane].width + 2 * out, boxes[lane].height + 2 * out];
         const place = { x: boxes[lane].x - width / 2, y: boxes[lane].y - height / 2, width, height, rx: 9 + out };
-        this.frames.append(svg("rect", { ...place, stroke: colour(set.colour), "stroke-width": FRAME - 1 }));
+        this.frames.append(svg("rect", { ...place, stroke: hue(set.colour, set.meaning), "stroke-width": FRAME - 1, "data-meaning": set.meaning ?? undefined }));
       }
     });
-    this.element.replaceChildren(...sets.map((set) => html("div", { style: `border-color:${colour(set.colour)}` }, set.words)));
+    const lines = sets.map(({ colour, meaning, words }) => {
+      return html("div", { style: `border-color:${hue(colour, meaning)}`, "data-meaning": meaning ?? undefined }, words);
+    });
+    this.element.replaceChildren(...lines);
   }
 }

@@ -1,5 +1,6 @@
 // The logs of all nodes in one grid, so that equal indexes stand above each other.
-import { colour, html } from "../../../display/motion/elements.js";
+import { html } from "../../../display/motion/elements.js";
+import { hue } from "./colours.js";
 
 /** @typedef {import("./film.js").State} State */
 
@@ -25,7 +26,7 @@ function entryBox(state, before, index, isMissed) {
   const isNew = before && String(before.log?.entries[index - before.log.skipped]) !== String([term, isCommitted]);
   const box = html("span", { class: "entry", role: "img", "data-committed": isCommitted, "data-new": isNew }, term);
   box.ariaLabel = `term ${term}${isCommitted ? ", committed" : ""}`;
-  box.style.setProperty("--term", colour(Number(term.slice(-6))));
+  box.style.setProperty("--term", hue(Number(term.slice(-6))));
   return html("td", {}, box);
 }
 

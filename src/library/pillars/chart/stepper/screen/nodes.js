@@ -1,23 +1,21 @@
-// The cards of nodes and clients, and their places on the stage.
-import { button, clamp, colour, html, set } from "../../../display/motion/elements.js";
+// The cards of nodes and clients, and the links between them.
+import { button, clamp, html, set } from "../../../display/motion/elements.js";
+import { MEANINGS, hue } from "./colours.js";
 
 /** @typedef {import("./film.js").State} State */
 /** @typedef {{x: number, y: number, width: number, height: number}} Box its middle and its size */
 
-// The colours of roles: the second that occurs, which is often the leader, gets blue.
-const ROLES = [4, 0, 2, 3, 1, 5];
-// The least distance between two cards, which leaves room for a message.
-const APART = 66;
 // The room beside the text of a card.
-const PADDING = 16;
+const PADDING = 14;
 
-const TONES = { Success: "#009e73", Failure: "#e0402f", Unanswered: "#60606c" };
+const TONES = { Success: MEANINGS.Right, Failure: MEANINGS.Wrong, Unanswered: MEANINGS.Down, New: MEANINGS.Write, Old: MEANINGS.Stale };
 
 /** @param {State} state */
-export function roleColour({ condition, tone, role }) {
+export function roleColour({ condition, tone, freshness, role }) {
   if (condition) return undefined;
   if (tone) return TONES[tone];
-  return role === undefined ? undefined : colour(ROLES[role % ROLES.length]);
+  if (freshness) return freshness === "behind" ? MEANINGS.Stale : MEANINGS.Write;
+  return role === undefined ? undefined : hue(role);
 }
 
 export class Card {
@@ -36,8 +34,16 @@ export class Card {
     this.lines = html("span");
     this.bar = html("i");
     this.timer = html("span", { class: "timer" });
-    const heading = html("span", { class: "name" }, name);
-    this.element = button({ class: isClient ? "card client" : "card" }, click, heading, this.lines, this.timer);
+    this.badge = html("span", { class: "badge" });
+    this.loss = html("span", { class: "loss" });
+    const heading = html("span", { class: "top" }, html("span", { class: "name" }, name), this.badge);
+    this.element = button({ class: isClient ? "card client" : "card" }, click, heading, this.lines, this.timer, this.loss);
+  }
+
+  /** @param {Box} box */
+  place({ x, y, width, height }) {
+    const place = { left: x - width / 2, top: y - height / 2, width, height };
+    for (const [name, value] of Object.entries(place)) this.element.style.setProperty(name, `${value}px`);
   }
 
   /**
@@ -58,8 +64,10 @@ export class Card {
       const timer = state.timer?.[0].replace(/^\(\)$/, "") || "timer";
       this.timer.replaceChildren(...(state.timer ? [html("span", { class: "line" }, timer), this.bar] : []));
       this.element.style.setProperty("--role", roleColour(state) ?? "");
-      const words = [this.name, ...texts].filter(Boolean).join(", ");
-      set(this.element, { title: words, "data-condition": state.condition, "data-tone": state.tone });
+      this.badge.textContent = state.freshness ?? "";
+      this.loss.textContent = state.hasForgotten ? "↻ lost its memory" : "";
+      const words = [this.name, state.freshness, ...texts, state.hasForgotten && "restarted without its memory"].filter(Boolean).join(", ");
+      set(this.element, { title: words, "data-condition": state.condition, "data-tone": state.tone, "data-freshness": state.freshness });
     }
     const [, since = 0, due = null] = state.timer ?? [];
     // In a run without time, a timer that never fires has nothing to run down to.
@@ -83,47 +91,15 @@ export function cardSize(states, names, most) {
   };
   // A changed line is marked, which takes 6 pixels.
   const cards = states.map(({ condition, heading, facts = [] }) => {
-    const widths = [measured(condition ?? heading, "bold 14px"), ...facts.map((fact) => measured(fact, "13px"))];
+    const widths = [measured(condition ?? heading, "bold 13px"), ...facts.map((fact) => measured(fact, "12px"))];
     return widths.filter(Boolean).map((width) => width + 6);
   });
   const timers = states.flatMap((state) => (state.timer ? [measured(state.timer[0], "10.5px")] : []));
-  const longest = Math.max(...cards.flat(), ...timers, ...names.map((name) => measured(name, "12px")));
+  const badge = states.some((state) => state.freshness) ? 6 + measured("up to date", "bold 11px") : 0;
+  const longest = Math.max(...cards.flat(), ...timers, ...names.map((name) => measured(name, "11.5px") + badge));
   const width = clamp(longest + PADDING, 76, most);
   const lines = cards.map((widths) => widths.length + widths.filter((it) => it + PADDING > width).length);
-  return { width, height: 28 + 17 * Math.max(...lines) + (timers.length ? 19 : 0) };
-}
-
-/**
- * Places cards around an ellipse, clockwise. It is made as tall as they need.
- * @param {number} count
- * @param {number} width of the stage
- * @param {{width: number, height: number}} card
- * @returns {Box[]}
- */
-export function ring(count, width, card) {
-  const turn = (/** @type {number} */ at) => (2 * Math.PI * (at - (count % 2 ? 0 : 0.5))) / count;
-  /** @param {number[]} values */
-  const stretched = (values) => {
-    const [least, most] = [Math.min(...values), Math.max(...values)];
-    return values.map((value) => (most - least < 0.01 ? 0.5 : (value - least) / (most - least)));
-  };
-  const turns = Array.from({ length: count }, (_, at) => turn(at));
-  const [across, down] = [stretched(turns.map(Math.sin)), stretched(turns.map((it) => -Math.cos(it)))];
-  const room = Math.min(width - card.width - 12, 190 + 70 * count);
-  for (let tall = count < 3 ? 70 : 190; ; tall += 10) {
-    const boxes = turns.map((_, at) => ({
-      x: width / 2 + (across[at] - 0.5) * room,
-      y: 5 + card.height / 2 + down[at] * tall,
-      ...card,
-    }));
-    /** @type {(one: Box, other: Box) => boolean} */
-    const crowds = (one, other) => {
-      const [dx, dy] = [Math.abs(one.x - other.x) - card.width, Math.abs(one.y - other.y) - card.height];
-      // Cards in one row come no further apart if the stage grows.
-      return Math.abs(one.y - other.y) > 1 && Math.hypot(Math.max(dx, 0), Math.max(dy, 0)) < (count > 6 ? APART / 4 : APART);
-    };
-    if (tall > 1500 || boxes.every((one) => !boxes.some((other) => crowds(one, other)))) return boxes;
-  }
+  return { width, height: 23 + 15 * Math.max(...lines) + (timers.length ? 16 : 0) };
 }
 
 /**

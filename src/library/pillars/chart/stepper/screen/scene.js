@@ -1,9 +1,9 @@
-// The whole picture of a run: the stage with the logs below it, and the space-time diagram beside them.
+// The whole picture of a run: the stage, and beside it the logs or the space-time diagram.
 import { NARROW } from "../../../display/motion/controls.js";
 import { html, svg } from "../../../display/motion/elements.js";
 import { Details, Popup, codeLine, fieldLines } from "./details.js";
 import { Diagram } from "./diagram.js";
-import { Run, sign } from "./film.js";
+import { Run } from "./film.js";
 import { Logs } from "./logs.js";
 import { Stage } from "./stage.js";
 
@@ -11,6 +11,10 @@ import { Stage } from "./stage.js";
 
 // The distance between the two columns, in pixels.
 const COLUMNS_APART = 24;
+// The height of a recorded picture, which has to fit on a laptop's first screen, and that of a board.
+const [RECORDED, BOARD] = [396, 480];
+// What the controls with the sentence take of that height, and what a title takes.
+const [CONTROLS, TITLE] = [78, 27];
 
 export class RunScene {
   step = -1;
@@ -30,17 +34,22 @@ export class RunScene {
     this.logs = new Logs(this.run);
     this.diagram = new Diagram(this.run, (step) => controls.go(step));
     this.details = new Details(this.run, film.showsFields ?? false);
-    this.left = html("div", {}, this.stage.element, this.stage.highlights.element, this.logs.element);
-    this.columns = html("div", { class: "columns" }, this.left, this.diagram.element);
+
+    // Logs take the place of the diagram, which then waits in a fold.
+    this.hasLogs = this.logs.longest > 0;
+    const beside = html("div", {}, this.hasLogs ? this.logs.element : this.diagram.element, this.stage.highlights.element);
+    this.columns = html("div", { class: "columns" }, html("div", {}, this.stage.element), beside);
+    const folds = this.hasLogs ? [html("details", { class: "details" }, html("summary", {}, "Space-time diagram"), this.diagram.element)] : [];
     const notes = film.notes.map((note) => html("div", { class: "note soft" }, note));
-    this.element = html("div", { class: "run" }, this.columns, this.legend(), ...notes, this.details.element);
+    this.foot = html("div", { class: "foot" }, this.legend(), ...folds, this.details.element, ...notes);
+    this.element = html("div", { class: "run" }, this.columns, this.foot);
     this.popup = new Popup(this.element);
   }
 
   legend() {
     const { flights, kinds } = this.film;
     const used = [...new Set(flights.map((flight) => flight.kind))].sort((one = Infinity, other = Infinity) => one - other);
-    const keys = used.slice(0, 14).map((kind) => html("span", {}, sign(kind), kind === undefined ? "call or answer" : (kinds[kind] ?? "others")));
+    const keys = used.slice(0, 14).map((kind) => html("span", {}, this.run.sign(kind), kind === undefined ? "call or answer" : (kinds[kind] ?? "others")));
     const wall = svg("svg", { viewBox: "-7 -7 14 14" }, svg("path", { class: "wall", d: "M0-6V6" }));
     if (this.run.cuts.some((links) => links.length)) keys.push(html("span", {}, wall, "link is cut"));
     if (this.run.states.some((states) => states.slice(this.film.nodes).some((it) => it.tone === "Failure"))) {
@@ -75,13 +84,22 @@ export class RunScene {
   /** @param {number} width */
   layout(width) {
     const isNarrow = width < NARROW;
-    const left = isNarrow ? width : Math.round(0.53 * (width - COLUMNS_APART));
+    const share = this.hasLogs ? 0.62 : this.film.nodes > 4 ? 0.58 : 0.53;
+    const left = isNarrow ? width : Math.round(share * (width - COLUMNS_APART));
+    const right = isNarrow ? width : width - left - COLUMNS_APART;
     this.columns.style.gridTemplateColumns = isNarrow ? "100%" : `${left}px minmax(0, 1fr)`;
-    this.stage.layout(left);
-    this.logs.layout(left);
+
+    // An open fold makes the picture longer, and takes nothing from the stage.
+    const foot = Math.min(this.foot.offsetHeight, 60);
+    const room = (this.moves ? BOARD : RECORDED) - CONTROLS - (this.title ? TITLE : 0) - foot;
+    this.stage.layout(left, isNarrow ? 340 : room);
+    this.logs.layout(right);
     this.logs.draw(0);
-    const height = isNarrow ? Math.min(290, 90 + 37 * this.last) : Math.max(this.left.offsetHeight, Math.min(340, 90 + 37 * this.last));
-    this.diagram.layout(isNarrow ? width : width - left - COLUMNS_APART, height);
+
+    const rows = 90 + 33 * this.last;
+    const beside = Math.max(this.stage.height, Math.min(room, rows)) - this.stage.highlights.element.offsetHeight;
+    if (this.hasLogs) this.diagram.layout(width, Math.min(340, rows));
+    else this.diagram.layout(right, isNarrow ? Math.min(290, rows) : Math.max(beside, 140));
   }
 
   /** @param {number} position */

@@ -1,15 +1,19 @@
 // The stage: the cards, the links between them, and the messages that travel.
-import { button, html, set, svg } from "../../../display/motion/elements.js";
-import { TURN, arrow, ink, sign } from "./film.js";
+import { between, button, clamp, html, set, svg } from "../../../display/motion/elements.js";
+import { TURN, arrow } from "./film.js";
 import { Traffic } from "./flights.js";
 import { Highlights } from "./highlights.js";
-import { Card, cardSize, link, overlap, ring } from "./nodes.js";
+import { Card, cardSize, link, overlap } from "./nodes.js";
+import { bottomOf, ellipse, groupsOf, islandShapes, rifts, ring, seat } from "./seating.js";
 
 /** @typedef {import("./film.js").Flight} Flight */
 /** @typedef {import("./nodes.js").Box} Box */
+/** @typedef {import("./seating.js").Seating} Seating */
 /** @typedef {{element: HTMLElement, label: HTMLElement, trail: SVGElement, width: number, side: number}} Token */
 
 const LABEL_HEIGHT = 18;
+// The height of a client's card, and the room above it for a call or an answer.
+const [CLIENT, ABOVE_CLIENT] = [34, 30];
 // The sides of a message on which its label may stand, the best first.
 const SIDES = [[1, 0], [-1, 0], [0, -1], [0, 1], [1, -1], [-1, -1], [1, 1], [-1, 1], [0, -2], [0, 2], [1, 2], [-1, 2], [1, -2], [-1, -2]];
 
@@ -18,8 +22,12 @@ export class Stage {
   boxes = [];
   /** @type {Map<Flight, Token>} */
   tokens = new Map();
-  /** @type {unknown} */
-  cuts;
+  /** @type {Map<[number, number][], Seating>} the places of all cards for each set of cut links */
+  seatings = new Map();
+  /** @type {Seating} */
+  seating = { boxes: [], sides: [], islands: [] };
+  /** @type {Seating | number | undefined} where the cards stand, or the position for which they are placed while they move */
+  placed;
   width = 0;
   height = 0;
 
@@ -36,43 +44,118 @@ export class Stage {
     this.cards = run.film.lanes.map((name, lane) => {
       return new Card(name, lane >= run.film.nodes, (event) => click(lane, this.cards[lane].element, event));
     });
+    this.ground = svg("g");
     this.links = svg("g");
     this.trails = svg("g");
     this.highlights = new Highlights(run);
-    const lines = svg("svg", { class: "lines", "aria-hidden": true }, this.highlights.frames, this.links, this.trails);
+    const lines = svg("svg", { class: "lines", "aria-hidden": true }, this.ground, this.highlights.frames, this.links, this.trails);
     this.element = html("div", { class: "stage" }, lines, ...this.cards.map((card) => card.element));
-    this.traffic = new Traffic(run, (flight) => this.link(flight).length, isBoard);
+    const length = (/** @type {Flight} */ { from, to }, /** @type {number} */ step) => {
+      const { boxes } = this.seatingAt(step);
+      return link(boxes[from], boxes[to]).length;
+    };
+    this.traffic = new Traffic(run, length, isBoard);
   }
 
-  /** @param {Flight} flight */
+  /** @param {number} step */
+  seatingAt(step) {
+    return this.seatings.get(this.run.cuts[step]) ?? this.seating;
+  }
+
+  /**
+   * The line of a message. If it crosses a partition, the middle of its way is at the first rift.
+   * @param {Flight} flight
+   */
   link({ from, to }) {
-    return link(this.boxes[from], this.boxes[to]);
+    const line = link(this.boxes[from], this.boxes[to]);
+    const [[start], [end]] = [line.at(0), line.at(1)];
+    const crossings = rifts(this.seating).map((x) => (x - start) / (end - start));
+    const isBetweenNodes = Math.max(from, to) < this.run.film.nodes;
+    const rift = Math.min(...crossings.filter((part) => isBetweenNodes && part > 0 && part < 1));
+    if (rift === Infinity) return line;
+    return { ...line, at: (/** @type {number} */ part) => line.at(part < 0.5 ? 2 * part * rift : between(rift, 1, 2 * part - 1)) };
   }
 
-  /** @param {number} width */
-  layout(width) {
-    const { lanes, nodes, steps } = this.run.film;
-    const changes = steps.flatMap((step) => step.states ?? []);
-    const states = changes.filter(([lane]) => lane < nodes).map(([, state]) => state);
-    const most = nodes > 6 ? width / 4.2 : width / (nodes > 4 ? 3.3 : 2.9);
-    const { margin } = this.highlights;
-    const boxes = ring(nodes, width - 2 * margin, cardSize(states, lanes.slice(0, nodes), Math.min(most, 170)));
-    this.boxes = boxes.map((box) => ({ ...box, x: box.x + margin, y: box.y + margin }));
-    const bottom = () => Math.max(0, ...this.boxes.map((box) => box.y + box.height / 2));
-    const [clients, y] = [lanes.length - nodes, bottom() + 72];
-    const pitch = Math.min(150, width / clients);
-    for (let at = 0; at < clients; at++) {
-      this.boxes.push({ x: width / 2 + (at - (clients - 1) / 2) * pitch, y, width: pitch - 8, height: 58 });
+  /**
+   * @param {number} width
+   * @param {number} height which the stage exceeds only if its cards would be too close
+   */
+  layout(width, height) {
+    const { lanes, nodes } = this.run.film;
+    const states = [...new Set(this.run.states.flatMap((states) => states.slice(0, nodes)))];
+    const most = nodes > 6 ? width / 4.2 : width / (nodes > 4 ? 3.5 : 2.9);
+    const card = cardSize(states, lanes.slice(0, nodes), Math.min(most, 170));
+    const margin = Math.max(6, this.highlights.margin);
+    const below = lanes.length > nodes ? ABOVE_CLIENT + CLIENT + 4 : margin;
+    const room = { width: width - 2 * margin, height: height - margin - below };
+    const whole = ring(ellipse(nodes), room, card, nodes > 6 ? 16 : nodes > 5 ? 50 : 22);
+
+    this.seatings.clear();
+    for (const cuts of new Set(this.run.cuts)) {
+      const groups = groupsOf(nodes, (from, to) => cuts.some((cut) => cut[0] === from && cut[1] === to));
+      const seating = seat(groups, whole, width);
+      const shift = seating.islands.length ? 0 : margin;
+      seating.boxes = seating.boxes.map((box) => ({ ...box, x: box.x + shift, y: box.y + margin }));
+      this.seatings.set(cuts, seating);
     }
-    [this.width, this.height] = [width, bottom() + (nodes < 3 && !clients ? 36 : 6)];
+    const bottom = bottomOf([...this.seatings.values()].flatMap((seating) => seating.boxes));
+    [this.width, this.height] = [width, bottom + Math.max(below, nodes < 3 ? 36 : 0)];
+    this.seatings.forEach((seating) => seating.boxes.push(...this.clientBoxes(seating, bottom + ABOVE_CLIENT + CLIENT / 2)));
+
     this.element.style.height = `${this.height}px`;
-    this.boxes.forEach(({ x, y, width, height }, lane) => {
-      const place = { left: x - width / 2, top: y - height / 2, width, height };
-      for (const [name, value] of Object.entries(place)) this.cards[lane].element.style.setProperty(name, `${value}px`);
-    });
     this.traffic.known.clear();
     this.tokens.forEach((token) => (token.width = 0));
-    this.cuts = this.highlights.drawn = undefined;
+    this.placed = undefined;
+  }
+
+  /**
+   * The clients stand in a row. During a partition, each stands below the island of the node that it calls first.
+   * @param {Seating} seating
+   * @param {number} y
+   */
+  clientBoxes({ islands, sides }, y) {
+    const { lanes, nodes, flights } = this.run.film;
+    const clients = [...lanes.keys()].slice(nodes);
+    const homes = clients.map((lane) => islands[sides[flights.find((it) => it.from === lane)?.to ?? -1]]);
+    const shares = homes.map((home) => (home ? (home.right - home.left) / homes.filter((it) => it === home).length : Infinity));
+    const pitch = Math.min(136, this.width / clients.length, Math.max(96, Math.min(...shares)));
+    const wanted = homes.map((home, at) => {
+      const neighbours = [...homes.keys()].filter((other) => homes[other] === home);
+      const middle = home ? (home.left + home.right) / 2 : this.width / 2;
+      return middle + (neighbours.indexOf(at) - (neighbours.length - 1) / 2) * pitch;
+    });
+
+    // From left to right, each keeps clear of the one before it, and leaves room for the rest.
+    const boxes = wanted.map((x) => ({ x, y, width: pitch - 8, height: CLIENT }));
+    let least = pitch / 2;
+    [...boxes].sort((one, other) => one.x - other.x).forEach((box, at) => {
+      box.x = clamp(box.x, least, this.width - (boxes.length - at - 0.5) * pitch);
+      least = box.x + pitch;
+    });
+    return boxes;
+  }
+
+  /**
+   * In a step that cuts or heals the network, the cards glide to their new places.
+   * @param {number} position
+   */
+  placeCards(position) {
+    const [from, to] = [this.seatingAt(Math.floor(position)), this.seatingAt(Math.ceil(position))];
+    const placed = from === to ? to : position;
+    if (placed === this.placed) return;
+    this.placed = placed;
+
+    const part = (1 - Math.cos(Math.PI * (position % 1))) / 2;
+    this.boxes = to.boxes.map((box, lane) => {
+      const [x, y, width] = /** @type {const} */ (["x", "y", "width"]).map((it) => between(from.boxes[lane][it], box[it], part));
+      return { ...box, x, y, width };
+    });
+    this.boxes.forEach((box, lane) => this.cards[lane].place(box));
+
+    const seen = this.run.seen(position);
+    this.seating = this.seatingAt(seen);
+    this.ground.replaceChildren(...islandShapes(this.seating, 0, this.height));
+    this.drawLinks(this.run.cuts[seen]);
   }
 
   /** @param {number} position */
@@ -85,7 +168,7 @@ export class Stage {
       set(card.element, { "data-framed": this.run.highlights[seen].some((it) => it.lanes.includes(lane)) });
       set(card.element, { "data-acts": seen === step && lanes.includes(lane) && (isAlarm ? "alarm" : "now") });
     });
-    this.drawLinks(this.run.cuts[seen]);
+    this.placeCards(position);
     this.highlights.draw(this.run.highlights[seen], this.boxes);
 
     const places = this.traffic.at(position);
@@ -108,16 +191,15 @@ export class Stage {
   }
 
   /**
-   * A link that is cut has a bar across its middle.
+   * No link joins two islands. Any other link that is cut has a bar across its middle.
    * @param {[number, number][]} cuts
    */
   drawLinks(cuts) {
-    if (cuts === this.cuts) return;
-    this.cuts = cuts;
     const { nodes } = this.run.film;
     this.links.replaceChildren();
     for (let one = 0; one < nodes; one++) {
       for (let other = one + 1; other < nodes; other++) {
+        if (this.seating.sides[one] !== this.seating.sides[other]) continue;
         const ways = cuts.filter((cut) => cut.includes(one) && cut.includes(other));
         const line = link(this.boxes[one], this.boxes[other], 0);
         if (ways.length || nodes <= 6) {
@@ -163,9 +245,9 @@ export class Stage {
     const label = html("span", { class: "label" }, flight.label ?? "");
     /** @type {HTMLElement} */
     const element = button({ class: "token", title: flight.text ?? flight.label }, (event) => this.click(flight, element, event));
-    element.append(sign(flight.kind), label);
-    element.style.setProperty("--kind", ink(flight.kind));
-    const token = { element, label, trail: svg("path", { class: "trail", stroke: ink(flight.kind) }), width: 0, side: 0 };
+    element.append(this.run.sign(flight.kind), label);
+    element.style.setProperty("--kind", this.run.ink(flight.kind));
+    const token = { element, label, trail: svg("path", { class: "trail", stroke: this.run.ink(flight.kind) }), width: 0, side: 0 };
     this.element.append(element);
     this.trails.append(token.trail);
     this.tokens.set(flight, token);

@@ -1,49 +1,68 @@
 // A cluster under load: the nodes with their queues, and the flow of messages on each link.
-import { Card, link, ring } from "../../../chart/stepper/screen/nodes.js";
+import { Card, link } from "../../../chart/stepper/screen/nodes.js";
+import { bottomOf, groupsOf, islandShapes, rectangle, ring, seat } from "../../../chart/stepper/screen/seating.js";
 import { html, set, svg } from "../../../display/motion/elements.js";
 import { frameAt, written } from "./film.js";
 
+/** @typedef {import("./film.js").Frame} Frame */
+/** @typedef {import("../../../chart/stepper/screen/seating.js").Seating} Seating */
+
 // The jobs that fill the bar of a queue, and the frames in which a dot crosses its link.
 const [FULL, CROSSING] = [40, 9];
+// The room above and below the cards, in pixels.
+const [OVER, UNDER] = [11, 6];
+
+/**
+ * The parts of a label. A comma within brackets does not end a part.
+ * @param {string} label
+ */
+const partsOf = (label) => label.split(/[,;] (?![^([{]*[)\]}])/);
 
 export class ClusterStage {
-  /** @type {import("../../../chart/stepper/screen/nodes.js").Box[]} */
-  boxes = [];
+  /** @type {Map<string, Seating>} the places of the cards for each set of cut links */
+  seatings = new Map();
+  /** @type {Seating | undefined} */
+  seating;
   step = -1;
+  height = 0;
 
   /**
    * @param {import("./film.js").Lane} lane
+   * @param {number} frame the time between two frames
    * @param {((node: number) => void) | undefined} choose
    */
-  constructor(lane, choose) {
+  constructor(lane, frame, choose) {
     this.lane = lane;
+    this.frame = frame;
     this.cards = lane.nodes.map((name, node) => new Card(name, false, () => choose?.(node)));
     this.cards.forEach((card) => set(card.element, { disabled: !choose }));
-    // A label that begins with one word, such as "Leader", names a role.
-    const headings = lane.frames.flatMap((frame) => frame.labels.map((label) => label.split(", ")[0]));
-    this.roles = [...new Set(headings)].filter((heading) => /^\p{L}+$/u.test(heading));
+    // A label that begins with one word, such as "Leader", names a role. The role of most nodes at the start has no colour.
+    const headings = lane.frames.flatMap((frame) => frame.labels.map((label) => partsOf(label)[0]));
+    const isUsual = (/** @type {string} */ role) => 2 * headings.slice(0, lane.nodes.length).filter((it) => it === role).length > lane.nodes.length;
+    this.roles = [...new Set(headings)].filter((heading) => /^\p{L}+$/u.test(heading) && !isUsual(heading));
+    this.ground = svg("g");
     this.paths = ["link", "link cut", "flow", "wall"].map((name) => svg("path", { class: name }));
-    const lines = svg("svg", { class: "lines", "aria-hidden": true }, ...this.paths);
+    const lines = svg("svg", { class: "lines", "aria-hidden": true }, this.ground, ...this.paths);
     this.element = html("div", { class: "stage" }, lines, ...this.cards.map((card) => card.element));
   }
 
   /** @param {number} width */
   layout(width) {
     const { frames, nodes } = this.lane;
-    const hasFacts = frames.some((frame) => frame.labels.some((label) => label.includes(", ")));
-    const height = 44 + (hasFacts ? 17 : 0) + (frames[0]?.present.length ? 19 : 0);
-    const boxes = ring(nodes.length, width, { width: Math.min(120, width / (nodes.length > 6 ? 4.6 : 4)), height });
+    const count = nodes.length;
+    const card = { width: Math.min(124, count > 5 ? width / 4.3 : width / 3.9), height: 52 + (frames[0]?.present.length ? 15 : 0) };
+    const whole = ring(rectangle(count), { width: width - 8, height: 160 }, card, 6);
 
-    // Dots need less room than the labelled messages for which the ring is made.
-    const top = Math.min(...boxes.map((box) => box.y));
-    const tall = Math.max(1, ...boxes.map((box) => box.y - top));
-    const scale = nodes.length > 6 ? 1 : Math.min(1, ((nodes.length > 4 ? 2 : 1.5) * (height + 6)) / tall);
-    this.boxes = boxes.map((box) => ({ ...box, y: 5 + height / 2 + scale * (box.y - top) }));
-    this.element.style.height = `${scale * tall + height + 10}px`;
-    this.boxes.forEach(({ x, y, width }, node) => {
-      const place = { left: x - width / 2, top: y - height / 2, width, height };
-      for (const [name, value] of Object.entries(place)) this.cards[node].element.style.setProperty(name, `${value}px`);
-    });
+    this.seatings.clear();
+    for (const { cut } of frames) {
+      if (this.seatings.has(String(cut))) continue;
+      const seating = seat(groupsOf(count, (from, to) => cut.includes(from * count + to)), whole, width);
+      const shift = seating.islands.length ? 0 : 4;
+      seating.boxes = seating.boxes.map((box) => ({ ...box, x: box.x + shift, y: box.y + OVER }));
+      this.seatings.set(String(cut), seating);
+    }
+    this.height = bottomOf([...this.seatings.values()].flatMap((seating) => seating.boxes)) + UNDER;
+    this.element.style.height = `${this.height}px`;
   }
 
   /**
@@ -51,17 +70,32 @@ export class ClusterStage {
    * @param {Set<number>} chosen
    */
   draw(position, chosen) {
-    const frame = frameAt(this.lane, Math.floor(position));
-    if (!frame) return;
+    const step = Math.floor(position);
+    const frame = frameAt(this.lane, step);
+    const seating = frame && this.seatings.get(String(frame.cut));
+    if (!frame || !seating) return;
+    if (seating !== this.seating) {
+      seating.boxes.forEach((box, node) => this.cards[node].place(box));
+      this.ground.replaceChildren(...islandShapes(seating, 0, this.height));
+    }
     this.cards.forEach(({ element }, node) => set(element, { "aria-pressed": !element.disabled && String(chosen.has(node)) }));
-    if (this.step !== Math.floor(position)) this.drawCards(frame);
-    this.step = Math.floor(position);
+    if (this.step !== step) this.drawCards(frame, step * this.frame);
+    [this.step, this.seating] = [step, seating];
+    this.drawLinks(frame, seating, position);
+  }
 
+  /**
+   * No link joins two islands. Any other link that is cut has a bar across its middle.
+   * @param {Frame} frame
+   * @param {Seating} seating
+   * @param {number} position
+   */
+  drawLinks(frame, { boxes, sides }, position) {
     let [whole, cut, flow, walls] = ["", "", "", ""];
-    for (const [from, one] of this.boxes.entries()) {
-      for (const [to, other] of this.boxes.entries()) {
-        if (from === to) continue;
-        const [index, line, side] = [from * this.boxes.length + to, link(one, other, 0), link(one, other, 3)];
+    for (const [from, one] of boxes.entries()) {
+      for (const [to, other] of boxes.entries()) {
+        if (from === to || sides[from] !== sides[to]) continue;
+        const [index, line, side] = [from * boxes.length + to, link(one, other, 0), link(one, other, 3)];
         const isCut = frame.cut.includes(index);
         if (isCut) {
           const [[x, y], [toX, toY]] = [line.at(0), line.at(1)];
@@ -82,18 +116,33 @@ export class ClusterStage {
     [whole, cut, flow, walls].forEach((d, at) => set(this.paths[at], { d }));
   }
 
-  /** @param {import("./film.js").Frame} frame */
-  drawCards({ labels, conditions, present }) {
+  /**
+   * A card says first whether its copy is up to date, or else what its label begins with. Below that it says what goes
+   * wrong for its clients. The whole label is in its tooltip.
+   * @param {Frame} frame
+   * @param {number} time
+   */
+  drawCards({ labels, conditions, present, freshness = [], service = [] }, time) {
     this.cards.forEach((card, node) => {
-      const [heading, ...rest] = labels[node].split(", ");
+      const [first, ...rest] = partsOf(labels[node]).filter((part, at) => !at || !/^version |…/.test(part));
       const condition = conditions[node] || undefined;
-      const role = this.roles.includes(heading) ? this.roles.indexOf(heading) : undefined;
-      const facts = rest.length ? [condition ? heading : rest.join(", ")] : [];
-      card.draw({ heading, facts, condition, role }, undefined, 0);
+      const copy = (condition !== "down" && freshness[node]) || undefined;
+      const heading = copy || first || service[node];
+      // The stale reads of a copy that has just caught up are over.
+      const isQuiet = ["answers", heading, copy === "up to date" && "stale reads"].includes(service[node]);
+      const trouble = isQuiet ? "" : service[node];
+      const detail = copy ? trouble || first : [rest[0], trouble].filter(Boolean).join(", ");
+      const fact = condition === "down" ? first : condition ? heading : detail;
+
+      const role = this.roles.includes(heading) ? this.roles.indexOf(heading) + 1 : undefined;
+      const tone = condition ? undefined : copy === "up to date" ? "New" : copy || heading === "stale reads" ? "Old" : undefined;
+      const hasForgotten = this.lane.restarts.some(([at, restarted]) => restarted === node && at <= time);
+      card.draw({ heading, facts: [fact ?? ""], condition, role, tone, hasForgotten }, undefined, 0);
+      if (labels[node]) card.element.title += ` (${labels[node]})`;
       if (present.length === 0) return;
 
       const waiting = Math.max(0, present[node] - 1);
-      const bar = html("i", { style: `width:${Math.min(100, (100 * waiting) / FULL)}%`, "data-full": waiting >= FULL });
+      const bar = html("i", { style: `width:${Math.min(100, (100 * waiting) / FULL)}%` });
       card.timer.replaceChildren(html("span", { class: "line" }, `${written(waiting)} waiting`), bar);
     });
   }

@@ -1,6 +1,6 @@
 // The reader's controls. Like a board, they read the news from one widget, and write the session into another.
 import { button, html, set } from "../../../display/motion/elements.js";
-import { clock, frameAt, isQueue, parsed, timeAt } from "./film.js";
+import { frameAt, isQueue, parsed, roundedLoad, timeAt, told, usualLoad } from "./film.js";
 import { LiveScene } from "./scene.js";
 
 /** @typedef {import("./film.js").Film} Film */
@@ -9,7 +9,7 @@ import { LiveScene } from "./scene.js";
 
 // Each button, its line with # for the nodes, and what it does to them.
 const FAULTS = [
-  ["Crash", "crash #", "They are down until you heal them"],
+  ["Crash", "crash #", "They are down until you restart them"],
   ["Slow", "slow # by 5", "They take five times as long"],
   ["Cut off", "cut #", "They reach each other, but not the rest"],
   ["Deafen", "deafen #", "They can send to the rest, but receive nothing from them"],
@@ -62,13 +62,14 @@ class Desk {
     this.widgets = widgets;
     this.faults = FAULTS.map(([name, line, title]) => button({ title }, () => this.strike(line), name));
     this.heal = button({}, () => this.intervene(`heal ${this.nodes}`.trim()));
-    this.load = html("select", { "aria-label": "Load, as a multiple of the usual one" });
-    this.load.onchange = () => this.change("load", this.load);
+    this.load = html("select");
+    this.load.onchange = () => this.change("load", this.load, this.film && usualLoad(this.film, this.step));
+    this.loadName = html("span");
     this.servers = html("select", { "aria-label": "Servers" });
     this.servers.onchange = () => this.change("servers", this.servers);
     this.staff = html("label", {}, "Servers ", this.servers);
     const copy = button({ class: "copy" }, () => this.copy(), "Copy as a cell");
-    const tools = html("div", { class: "tools" }, ...this.faults, this.heal, html("label", {}, "Load × ", this.load), this.staff, copy);
+    const tools = html("div", { class: "tools" }, ...this.faults, this.heal, html("label", {}, this.loadName, this.load), this.staff, copy);
 
     this.session = html("div", { class: "session" });
     this.hint = html("div", { class: "hint", role: "status" });
@@ -122,7 +123,8 @@ class Desk {
    */
   chip(film, line) {
     const [time, action] = parsed(line);
-    const words = `${clock(film, time)}: ${action}`;
+    const restarts = action.startsWith("heal") && film.lanes.some((lane) => lane.restarts.some(([at]) => at === time));
+    const words = told(film, line) + (restarts ? " and restart" : "");
     const remove = () => this.send(this.script.filter((_, at) => at !== this.script.lastIndexOf(line)));
     return button({ "aria-label": `Remove ${words}`, title: "Remove", "data-time": time }, remove, `${words} ✕`);
   }
@@ -143,9 +145,18 @@ class Desk {
     if (!film || this.pending) return;
     const [frame, hasEnded] = [frameAt(film.lanes[0], step), step === film.last];
     this.faults.forEach((it) => set(it, { "aria-disabled": hasEnded || this.chosen.size === 0 }));
-    set(this.heal, { "aria-disabled": hasEnded }).textContent = this.chosen.size ? "Heal" : "Heal all";
+
+    const isDown = (/** @type {number} */ node) => frame?.conditions[node] === "down" && (this.chosen.has(node) || !this.chosen.size);
+    const forgets = film.lanes.some((lane) => lane.volatile.some(isDown));
+    const title = forgets ? "Ends the faults. Crashed nodes restart without their memory" : "Ends the faults";
+    set(this.heal, { "aria-disabled": hasEnded, title }).textContent = (this.chosen.size ? "Heal" : "Heal all") + (forgets ? " and restart" : "");
+
+    const usual = usualLoad(film, step);
+    this.loadName.textContent = usual ? "Load " : "Load × ";
+    set(this.load, { "aria-label": usual ? "Load" : "Load, as a multiple of the usual one" });
     this.load.disabled = this.servers.disabled = hasEnded;
-    select(this.load, LOADS, frame?.load ?? 1);
+    const loads = usual ? [...LOADS, roundedLoad(usual)] : LOADS;
+    select(this.load, loads, usual ? roundedLoad(usual * (frame?.load ?? 1)) : (frame?.load ?? 1));
     select(this.servers, SERVERS, frame?.servers ?? 1);
     for (const chip of this.session.querySelectorAll("button")) chip.classList.toggle("ahead", Number(chip.dataset.time) > timeAt(film, step));
   }
@@ -159,10 +170,12 @@ class Desk {
   /**
    * @param {string} name
    * @param {HTMLSelectElement} list
+   * @param {number} unit what the list shows for a value of 1 in the session
    */
-  change(name, list) {
+  change(name, list, unit = 1) {
     list.dataset.value = list.value;
-    this.intervene(`${name} ${list.value}`, name);
+    const isUnit = Number(list.value) === roundedLoad(unit);
+    this.intervene(`${name} ${isUnit ? 1 : Number((Number(list.value) / unit).toPrecision(6))}`, name);
   }
 
   /**

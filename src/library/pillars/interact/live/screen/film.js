@@ -12,6 +12,9 @@
  * @typedef {object} Lane the run of one design
  * @property {string} name
  * @property {string[]} nodes a queue has none
+ * @property {number[]} volatile the nodes that lose their memory in a crash
+ * @property {[number, number][]} restarts the time and the node of each restart without memory
+ * @property {number | null} offeredLoad of a queue with its usual arrivals: its load if it had one server
  * @property {Frame[]} frames fewer than the film's, if a broken invariant has ended the run
  * @property {{name: string, colour: string, values: number[]}[]} outcomes
  * @property {number[]} attempts
@@ -24,6 +27,8 @@
  * @typedef {object} Frame
  * @property {string[]} labels
  * @property {string[]} conditions
+ * @property {string[]} [freshness] of each node of a cluster: "up to date", "behind" or nothing
+ * @property {string[]} [service] what the clients of each node have got lately, such as "refuses"
  * @property {number[]} present the jobs at each node, if nodes have queues
  * @property {number[]} messages since the last frame, indexed by from * nodes + to
  * @property {number[]} cut the indexes of the links that are cut
@@ -59,6 +64,33 @@ export const clock = (film, time) => (isQueue(film) ? written(time) : `${written
 export function parsed(line) {
   const [time, action] = line.slice("at ".length).split(": ");
   return [Number(time), action];
+}
+
+/**
+ * The load λ / (c μ) of a queue with these servers and its usual arrivals. A cluster has no such number, and neither have two
+ * queues whose loads differ.
+ * @param {Film} film
+ * @param {number} step
+ */
+export function usualLoad(film, step) {
+  const [load, ...others] = film.lanes.map((lane) => (lane.offeredLoad ?? 0) / (frameAt(lane, step)?.servers ?? 1));
+  return load > 0 && others.every((other) => other === load) ? load : undefined;
+}
+
+/** @param {number} load */
+export const roundedLoad = (load) => Number(load.toPrecision(3));
+
+/**
+ * An intervention in the reader's words. A session has the factor of the arrivals, but the reader sees the load.
+ * @param {Film} film
+ * @param {string} line
+ */
+export function told(film, line) {
+  const [time, action] = parsed(line);
+  const [verb, factor] = action.split(" ");
+  const usual = usualLoad(film, Math.ceil(time / film.frame));
+  const load = usual ? `load ${roundedLoad(usual * Number(factor))}` : `load × ${factor}`;
+  return `${clock(film, time)}: ${verb === "load" ? load : action}`;
 }
 
 /**

@@ -2,10 +2,34 @@
 import { html, set, svg } from "../../../display/motion/elements.js";
 import { clock, written } from "./film.js";
 
-/** @typedef {{name: string, colour: string, values: (number | null)[], isArea?: boolean}} Curve */
+/** @typedef {{name: string, colour: string, values: (number | null)[], isArea?: boolean, isDashed?: boolean}} Curve */
 
 // The margins of a plot, in pixels.
-const [BESIDE, ABOVE, BELOW] = [44, 15, 17];
+const [BESIDE, ABOVE, BELOW] = [44, 13, 16];
+// The patterns that tell outcomes apart without their colours, each on a tile of 6 by 6 pixels.
+/** @type {Record<string, string | undefined>} */
+const PATTERNS = { stale: "M0 6L6 0M-1 1L1-1M5 7L7 5", refused: "M2 3h2", unanswered: "M0 0L6 6M0 6L6 0" };
+
+/**
+ * The paint of a curve or an area.
+ * @param {Curve} curve
+ */
+function paint({ name, colour, isArea, isDashed }) {
+  if (!isArea) return { class: "curve", stroke: colour, "stroke-dasharray": isDashed && "4 2" };
+  return { fill: PATTERNS[name] ? `url(#${name})` : colour, "shape-rendering": "crispEdges" };
+}
+
+/**
+ * The entry of a curve in the legend. It also defines the pattern of an area.
+ * @param {Curve} curve
+ */
+function legendKey(curve) {
+  const { name, colour, isArea } = curve;
+  const tile = [svg("rect", { width: 6, height: 6, fill: colour }), svg("path", { class: "hatch", d: PATTERNS[name] })];
+  const pattern = PATTERNS[name] ? [svg("pattern", { id: name, width: 6, height: 6, patternUnits: "userSpaceOnUse" }, ...tile)] : [];
+  const sample = svg("path", { d: isArea ? "M0 0H12V12H0Z" : "M0 6H12", ...paint(curve) });
+  return html("span", {}, svg("svg", { width: 12, height: 12, "aria-hidden": true }, ...pattern, sample), name);
+}
 
 /**
  * The least number from this one on that is one of these times a power of ten.
@@ -31,7 +55,7 @@ export class Plot {
       if (curve.isArea) floor = curve.values.map((value, step) => (value ?? 0) + (floor[step] ?? 0));
       return curve.isArea ? { ...curve, values: floor } : curve;
     });
-    const keys = curves.filter((it) => it.name).map((it) => html("span", {}, html("i", { class: it.isArea && "area", style: `background:${it.colour}` }), it.name));
+    const keys = curves.filter((it) => it.name).map(legendKey);
     this.drawing = svg("svg", { role: "img", "aria-label": `${title}, over time` });
     this.element = html("div", { class: "plot" }, html("div", { class: "keys" }, html("b", {}, title), ...keys), this.drawing);
   }
@@ -47,7 +71,7 @@ export class Plot {
    * @param {{step: number, width: number, highest: number, isFirst: boolean, isLast: boolean}} view
    */
   draw(film, lane, { step, width, highest, isFirst, isLast }) {
-    const [top, end, above] = [roundUp(highest, [1, 1.5, 2, 3, 4, 6, 8]), film.last * film.frame, isFirst ? ABOVE : 6];
+    const [top, end, above] = [roundUp(highest, [1, 1.5, 2, 3, 4, 6, 8]), film.last * film.frame, isFirst ? ABOVE : 5];
     const x = (/** @type {number} */ time) => BESIDE + ((width - BESIDE - 18) * time) / end;
     const y = (/** @type {number} */ value) => above + this.height * (1 - value / top);
     const parts = [];
@@ -58,7 +82,7 @@ export class Plot {
       const next = lane.faults.find(([later]) => later > from)?.[0] ?? end;
       if (isFirst && x(next) - x(from) > 5.5 * label.length) parts.push(svg("text", { x: x(from) + 2, y: 7 }, label));
     }
-    for (const value of [0, top / 2, top]) {
+    for (const value of this.height < 36 ? [0, top] : [0, top / 2, top]) {
       parts.push(svg("path", { class: "link", d: `M${x(0)} ${y(value)}H${x(end)}` }));
       parts.push(svg("text", { x: BESIDE - 5, y: y(value), "text-anchor": "end" }, written(value)));
     }
@@ -68,13 +92,13 @@ export class Plot {
 
     // Each area reaches down to the axis, so the highest comes first.
     const areas = this.curves.filter((it) => it.isArea).reverse();
-    for (const { values, colour, isArea } of [...areas, ...this.curves.filter((it) => !it.isArea)]) {
+    for (const curve of [...areas, ...this.curves.filter((it) => !it.isArea)]) {
+      const { values, isArea } = curve;
       const points = values.slice(0, step + 1).map((value, at) => {
         return value === null ? "" : `${(values[at - 1] ?? null) === null ? "M" : "L"}${x(at * film.frame)} ${y(value)}`;
       });
-      const look = isArea ? { fill: colour, "shape-rendering": "crispEdges" } : { class: "curve", stroke: colour };
-      parts.push(svg("path", { d: points.join("") + (isArea ? `V${y(0)}H${x(0)}Z` : ""), ...look }));
+      parts.push(svg("path", { d: points.join("") + (isArea ? `V${y(0)}H${x(0)}Z` : ""), ...paint(curve) }));
     }
-    set(this.drawing, { width, height: y(0) + (isLast ? BELOW : 6) }).replaceChildren(...parts);
+    set(this.drawing, { width, height: y(0) + (isLast ? BELOW : 5) }).replaceChildren(...parts);
   }
 }

@@ -1,6 +1,6 @@
 // A queue under load: a dot for each job that waits, and a box for each server.
 import { html } from "../../../display/motion/elements.js";
-import { frameAt, written } from "./film.js";
+import { frameAt, roundedLoad, written } from "./film.js";
 
 // The rows of waiting jobs, and the pixels that each takes.
 const [ROWS, PITCH] = [5, 13];
@@ -33,7 +33,8 @@ export class QueueStage {
     const [present, servers] = [frame.present[0], frame.servers ?? 1];
     const waiting = Math.max(0, present - servers);
     this.counts[0].textContent = `${written(waiting)} waiting${waiting > this.room ? `, ${this.room} shown` : ""}`;
-    this.counts[1].textContent = servers === 1 ? "1 server" : `${servers} servers`;
+    const load = this.lane.offeredLoad ? `, load ${roundedLoad((this.lane.offeredLoad * frame.load) / servers)}` : "";
+    this.counts[1].textContent = (servers === 1 ? "1 server" : `${servers} servers`) + load;
     this.waiting.replaceChildren(...Array.from({ length: Math.min(waiting, this.room) }, () => html("i")));
     this.servers.replaceChildren(...Array.from({ length: servers }, (_, at) => html("span", {}, at < present ? html("i") : "")));
   }

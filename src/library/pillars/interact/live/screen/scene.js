@@ -1,8 +1,9 @@
 // The whole picture of a live view: for each design its verdict, its stage and its charts, on shared scales.
 import { NARROW } from "../../../display/motion/controls.js";
 import { clamp, html, set } from "../../../display/motion/elements.js";
+import { hue } from "../../../chart/stepper/screen/colours.js";
 import { ClusterStage } from "./cluster.js";
-import { clock, isQueue, parsed, rates, sum, timeAt, written } from "./film.js";
+import { clock, isQueue, rates, sum, timeAt, told, written } from "./film.js";
 import { Plot } from "./plot.js";
 import { QueueStage } from "./queue.js";
 
@@ -11,6 +12,9 @@ import { QueueStage } from "./queue.js";
 
 // The distance between two designs, in pixels.
 const LANES_APART = 24;
+// The heights of the first chart and of each further one, by the number of charts. Together they fit on a laptop's screen.
+/** @type {Record<number, number[]>} */
+const HEIGHTS = { 2: [96, 44], 3: [66, 30], 4: [44, 18] };
 
 /**
  * @param {Film} film
@@ -23,16 +27,21 @@ function plotsOf(film, lane) {
   const outcomes = lane.outcomes.map((it) => ({ ...it, values: rates(film, it.values), isArea: true }));
   const attempts = { name: "", colour: "currentColor", values: rates(film, lane.attempts) };
   const latencies = [
-    { name: "median", colour: "var(--accent)", values: lane.median },
-    { name: "slowest", colour: "#cc79a7", values: lane.slowest },
+    { name: "median", colour: "currentColor", values: lane.median },
+    { name: "slowest", colour: hue(1), values: lane.slowest, isDashed: true },
   ];
-  const jobs = { name: "", colour: "var(--accent)", values: lane.frames.map((frame) => Math.max(0, ...frame.present)) };
+  const jobs = { name: "", colour: "currentColor", values: lane.frames.map((frame) => Math.max(0, ...frame.present)) };
 
-  const plots = [new Plot(titles[0], isQueue(film) ? [...outcomes, { ...attempts, name: "arrivals" }] : outcomes, 76)];
+  /** @type {[string, import("./plot.js").Curve[]][]} */
+  const charts = [[titles[0], isQueue(film) ? [...outcomes, { ...attempts, name: "arrivals" }] : outcomes]];
   // On the same scale, a storm of retries would flatten the outcomes.
-  if (!isQueue(film) && film.lanes.some((it) => it.hasRetries)) plots.push(new Plot("Attempts a second", [attempts], 36));
-  plots.push(new Plot(titles[1], latencies, 44));
-  return film.lanes.some((it) => it.frames[0]?.present.length) ? [...plots, new Plot(titles[2], [jobs], 44)] : plots;
+  if (!isQueue(film) && film.lanes.some((it) => it.hasRetries)) charts.push(["Attempts a second", [attempts]]);
+  charts.push([titles[1], latencies]);
+  if (film.lanes.some((it) => it.frames[0]?.present.length)) charts.push([titles[2], [jobs]]);
+
+  // The stage of a queue is low, and leaves more room.
+  const [first, further] = HEIGHTS[isQueue(film) ? 2 : charts.length];
+  return charts.map(([title, curves], at) => new Plot(title, curves, at ? further : first));
 }
 
 export class LiveScene {
@@ -49,7 +58,7 @@ export class LiveScene {
     this.reader = reader;
     this.last = film.last;
     this.lanes = film.lanes.map((lane) => {
-      const stage = isQueue(film) ? new QueueStage(lane) : new ClusterStage(lane, reader && ((node) => reader.choose(node)));
+      const stage = isQueue(film) ? new QueueStage(lane) : new ClusterStage(lane, film.frame, reader && ((node) => reader.choose(node)));
       const [plots, verdict, tally] = [plotsOf(film, lane), html("div", { class: "verdict" }), html("div", { class: "note tally" })];
       const head = html("div", {}, html("div", { class: "title" }, lane.name), verdict);
       const parts = [head, stage.element, ...plots.map((plot) => plot.element), tally];
@@ -75,8 +84,7 @@ export class LiveScene {
   /** @param {number} step */
   sentence(step) {
     if (!this.reader) {
-      const told = this.film.script.map(parsed).map(([time, action]) => ` At ${clock(this.film, time)}: ${action}.`);
-      return `A recorded run.${told.join("")}`;
+      return `A recorded run.${this.film.script.map((line) => ` At ${told(this.film, line)}.`).join("")}`;
     }
     if (step === this.last) return "The run has ended. Go back to any moment to change it.";
     return isQueue(this.film) ? "Change the load or the servers at any moment." : "Choose nodes in the picture, then what happens to them.";
