@@ -17,6 +17,7 @@ mod runs;
 mod shared;
 mod syllabus;
 mod topics;
+mod worked;
 
 fn root() -> &'static std::path::Path {
     std::path::Path::new(env!("CARGO_MANIFEST_DIR"))
