@@ -10,13 +10,14 @@ from pillars_kernel.lectures.edits import with_public_edits
 from pillars_kernel.lectures.private import public_slide
 from pillars_kernel.lectures.script import DECK
 from pillars_kernel.lectures.ties import updated
+from pillars_kernel.lectures.unplayed import STATE
 
 from book import sources
 from book.contents import Page, is_left_out, loaded_files
 
 
 def for_download(notebook: Any) -> Any:
-    """The notebook without its outputs, and without the cells whose code the page leaves out."""
+    """The notebook without its outputs, the author's moves and answers, and the cells whose code the page leaves out."""
     hidden = {"remove-cell", "remove-input", "remove_cell", "remove_input"}
     for cell in notebook.cells:
         if cell.cell_type == "markdown":
@@ -25,6 +26,7 @@ def for_download(notebook: Any) -> Any:
     notebook.cells = [cell for cell in public if not hidden & set(cell.metadata.get("tags", []))]
     notebook.metadata.pop(DECK, None)
     for cell in notebook.cells:
+        cell.metadata.pop(STATE, None)
         if cell.cell_type == "code":
             cell.update(outputs=[], execution_count=None)
         for slide in (it for it in stated(cell, "slides") if isinstance(it, dict)):

@@ -4,6 +4,7 @@ import re
 from typing import Any
 
 from .mistake import Mistake
+from .unplayed import unplayed
 
 FENCE = re.compile(r"\s*(`{3,}|~{3,})(?!.*`)")
 HEADING = re.compile(r"(#{1,6}) +(.*)")
@@ -78,7 +79,7 @@ def plain(output: Any) -> str:
 
 
 def printed_by(cell: Any) -> str:
-    return "\n".join(map(plain, cell.get("outputs", [])))
+    return "\n".join(map(plain, unplayed(cell).get("outputs", [])))
 
 
 def is_board(output: Any) -> bool:

@@ -8,6 +8,7 @@ from urllib.parse import unquote
 
 from .cells import HEADING
 from .markers import RUST_TOKEN, is_label, marker_in_code, marker_in_text, prose_lines
+from .unplayed import unplayed
 
 USUAL_MARKER = re.compile(r"(?im)[#*\s]*private notes?[* ]*([:.]|\r?$)")
 # What a note may stand in. Left open, such an element would swallow the rest of the page.
@@ -81,9 +82,10 @@ def divided(cell: Any, start: int) -> list[Any]:
 def separated(cells: list[Any], warn: Warn = lambda _: None) -> list[Any]:
     """Makes each private note a cell with the tag `private`. A note runs from its marker to the end of its cell.
 
+    Outputs no longer show the author's moves on boards and in live views.
     `warn` gets a sentence wherever more may be hidden than the author has meant."""
     parts, is_below_marker = [], False
-    for number, cell in enumerate(cells, 1):
+    for number, cell in enumerate(map(unplayed, cells), 1):
         name = f'the cell "{cell["id"]}"' if "id" in cell else f"cell {number}"
         is_code = cell.cell_type == "code"
         is_below_marker = is_below_marker and (is_code or not HEADING.match(cell.source.lstrip()))

@@ -18,6 +18,7 @@ from .mistake import Mistake
 from .private import Warn, public_cells, public_slide, public_text
 from .script import DECK, Beside, text_in
 from .text import NOTES, blocks_of, entries_in
+from .unplayed import STATE
 from .written import check_form
 
 # `pillars update` gives the first tag to the second version of a cell. The others hide a cell from the book's download.
@@ -54,7 +55,7 @@ class PublicNotebook:
         return has_answer or any(SOLUTION_MARKER.search(cell.source) for cell in self.original.cells)
 
     def cleaned(self, cell: Node) -> Node:
-        metadata = {name: it for name, it in cell.metadata.items() if name not in ("execution", "trusted")}
+        metadata = {name: it for name, it in cell.metadata.items() if name not in ("execution", "trusted", STATE)}
         if stated(cell, "slides"):
             slides = [public_slide(keys) for keys in stated(cell, "slides") if self.is_public_slide(keys)]
             metadata["pillars"] = {**metadata["pillars"], "slides": slides}
