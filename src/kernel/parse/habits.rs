@@ -20,6 +20,13 @@ const COMPREHENSION: &str =
 const DICTIONARY: &str =
     "Rust has no literal for dictionaries: write `HashMap::from([(\"a\", 1), (\"b\", 2)])`";
 const FORMAT: &str = "a format has no letter `f` or `d` in Rust: `{x:.2}` shows two decimals";
+const CONDITIONAL: &str = "Python's `x if a < b else y` is `if a < b { x } else { y }` in Rust";
+const MEMBERSHIP: &str = "Python's `x in items` is `items.contains(&x)` in Rust, or `items.contains_key(&x)` for a map; for `not in`, put `!` before it";
+const IDENTITY: &str = "Python's `x is None` is `x.is_none()` in Rust, and `x is not None` is `x.is_some()`; compare other values with `==`";
+const SLICE: &str = "a slice has two dots in Rust: Python's `list[1:]` is `&list[1..]`, `list[:3]` is `&list[..3]`, and `list[:-1]` is `&list[..list.len() - 1]`";
+const STEP: &str = "a slice has no step in Rust: Python's `list[::2]` is `list.iter().step_by(2)`, and `list[::-1]` is `list.iter().rev()`";
+const LAST: &str =
+    "an index cannot be negative in Rust: Python's `list[-1]` is `list[list.len() - 1]`";
 
 /// A habit from Python.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,6 +67,11 @@ impl Token<'_> {
         [T![ident], T![')'], T![']'], SyntaxKind::INT_NUMBER].contains(&self.kind)
     }
 
+    /// Like `ends_operand`, but any literal counts.
+    fn ends_value(&self) -> bool {
+        self.ends_operand() || self.kind.is_literal() || [T![true], T![false]].contains(&self.kind)
+    }
+
     /// The value of a decimal integer.
     fn number(&self) -> Option<u64> {
         self.text.parse().ok().filter(|_| self.kind == SyntaxKind::INT_NUMBER)
@@ -91,6 +103,9 @@ pub fn in_cell(code: &str, variables: &BTreeSet<String>) -> Vec<Habit> {
                 is_divisor(token.text, &names).then(|| DIVISION.to_owned())
             }
             T![^] => before.zip(after.first()).is_some_and(is_power).then(|| POWER.to_owned()),
+            T![in] if before.is_some_and(|it| it.ends_value()) => {
+                (!is_in_loop_head(&all[..at])).then(|| MEMBERSHIP.to_owned())
+            }
             _ => of_invalid(before, token, after, open.last().copied(), all.len()),
         };
         match token.kind {
@@ -110,6 +125,12 @@ pub fn in_cell(code: &str, variables: &BTreeSet<String>) -> Vec<Habit> {
         }
     }
     habits
+}
+
+/// Whether a line has a habit for which the compiler suggests a wrong repair, such as `list[1::]` for a slice.
+pub fn misleads_compiler(line: &str) -> bool {
+    let habits = in_cell(line, &BTreeSet::new());
+    habits.iter().any(|it| [CONDITIONAL, MEMBERSHIP, IDENTITY, SLICE, STEP].contains(&&*it.hint))
 }
 
 /// Whether a comment is the rest of a division: arithmetic on integers and on these names, and perhaps the statement's end.
@@ -179,18 +200,66 @@ fn of_invalid(
         {
             BLOCK
         }
+        "if" if before.is_some_and(|it| it.ends_value()) && reaches_else(after) => CONDITIONAL,
+        "is" if follows_operand && is_before_name => IDENTITY,
+        "[" if follows_operand => of_index(after)?,
         "elif" => ELSE_IF,
         "import" | "from" if before.is_none() && is_before_name => IMPORT,
         "def" if is_before_name => FUNCTION,
         "lambda" if is_before_name => LAMBDA,
         "and" | "or" if follows_operand => LOGIC,
-        "not" if is_before_name => LOGIC,
+        "not" if is_before_name && before.is_none_or(|it| it.text != "is") => LOGIC,
         "for" if follows_operand && inside.is_some_and(|it| it != T!['{']) => COMPREHENSION,
         "{" if is_key && kind(1) == Some(T![:]) && !follows_operand => DICTIONARY,
         text if token.kind == SyntaxKind::STRING && has_python_format(text) => FORMAT,
         _ => return None,
     };
     Some(hint.to_owned())
+}
+
+/// Whether an `in` after these tokens belongs to a `for`. No keyword of this list can be part of the loop's pattern.
+fn is_in_loop_head(earlier: &[Token]) -> bool {
+    let starts = [T![for], T![in], T![if], T![while], T![let], T![fn], T![;]];
+    earlier.iter().rfind(|it| starts.contains(&it.kind)).is_some_and(|it| it.kind == T![for])
+}
+
+/// The kinds of the tokens that are outside of any further brackets, up to the end of the bracket that is open.
+fn outermost(tokens: &[Token]) -> Vec<SyntaxKind> {
+    let (mut kinds, mut depth) = (vec![], 0);
+    for token in tokens {
+        kinds.extend((depth == 0).then_some(token.kind));
+        match token.kind {
+            T!['('] | T!['['] | T!['{'] => depth += 1,
+            T![')'] | T![']'] | T!['}'] if depth == 0 => break,
+            T![')'] | T![']'] | T!['}'] => depth -= 1,
+            _ => {}
+        }
+    }
+    kinds
+}
+
+/// Whether `else` follows the condition of an `if` with no block between them. After the guard of a `match` arm, a comma
+/// or a block comes first.
+fn reaches_else(condition: &[Token]) -> bool {
+    let ends = [T![else], T!['{'], T![;], T![,]];
+    outermost(condition).into_iter().find(|kind| ends.contains(kind)) == Some(T![else])
+}
+
+/// The hint for what stands in the square brackets of an index.
+fn of_index(index: &[Token]) -> Option<&'static str> {
+    let kinds = outermost(index);
+    if kinds == [T![-], SyntaxKind::INT_NUMBER, T![']']] {
+        return Some(LAST);
+    }
+
+    // The lexer splits the `::` of a path into two colons.
+    let colons = kinds.iter().filter(|kind| **kind == T![:]).count();
+    let paths = kinds.windows(3).filter(|it| matches!(it, [T![:], T![:], T![ident] | T![<]]));
+    match colons - 2 * paths.count() {
+        0 => None,
+        1 => Some(SLICE),
+        _ => Some(STEP),
+    }
 }
 
 /// Whether the head of a block ends in a single colon, outside of brackets.
@@ -245,6 +314,19 @@ mod tests {
             ("let v = [x * x for x in 0..5];", COMPREHENSION, false),
             ("let d = {\"a\": 1};", DICTIONARY, false),
             ("println!(\"{x:.2f}\");", FORMAT, false),
+            ("let server = 0 if a < b else 1;", CONDITIONAL, false),
+            ("f(0.5 if g(a, b) else 1.5)", CONDITIONAL, false),
+            ("let word = \"up\" if is_up else \"down\";", CONDITIONAL, false),
+            ("if 1 in seen { f(); }", MEMBERSHIP, false),
+            ("for x in v { if x not in seen {} }", MEMBERSHIP, false),
+            ("impl A for B { fn f() -> bool { \"a\" in names } }", MEMBERSHIP, false),
+            ("if x is not None {}", IDENTITY, false),
+            ("waits[1:]", SLICE, false),
+            ("f(x)[:usize::MAX]", SLICE, false),
+            ("waits[a:b - 1]", SLICE, false),
+            ("waits[::-1]", STEP, false),
+            ("waits[1:9:2]", STEP, false),
+            ("waits[-1]", LAST, false),
         ] {
             let habits = found(code);
             assert_eq!(
@@ -275,6 +357,14 @@ mod tests {
             "Pair { 0: 1 }",
             "println!(\"{x:.2} {id}\");",
             "read()?",
+            "match x { Some(n) if n > 0 => 1, 0 if b => if c { 1 } else { 2 }, _ => 0 }",
+            "let Some(x) = y else { return };",
+            "for (a, Job { b, .. }) in jobs { for c in 0..b {} }",
+            "pub(in crate::a) fn f() {}",
+            "v[usize::MAX - w.iter().sum::<usize>()]",
+            "v[w.iter().position(|x: &u8| *x > 0)?]",
+            "let v: [i8; 1] = [-1]; vec![-1]",
+            "let is = 1; is + 1",
         ] {
             assert_eq!(found(code), [], "{code}");
         }

@@ -1,8 +1,10 @@
 //! Advice for beginners on errors that the compiler's own message does not explain, or explains misleadingly.
 
+mod modules;
+
 use crate::compiler::CRATE_PREFIX;
 use crate::compiler::diagnostic::{Diagnostic, Level, Span};
-use crate::parse::has_word;
+use crate::parse::{habits, has_word};
 
 const CANNOT_OUTLIVE: &str = "this variable cannot hold a reference to another one; store the value itself \
 (`.clone()`, `.to_owned()`), write `move` before a closure, or define the variable in this cell";
@@ -46,17 +48,23 @@ const TO_TABLE: &str = "write `Table::from(frame)` to convert the data frame to 
 const ABOVE: &str = "if a cell above defines";
 
 /// Functions and values of Python, and what to write in Rust.
-const PYTHON: [(&str, &str); 17] = [
+const PYTHON: [(&str, &str); 24] = [
     ("False", "`false`"),
     ("True", "`true`"),
     ("abs", "`x.abs()`"),
+    ("ceil", "`x.ceil()`"),
     ("dict", "`HashMap::new()`"),
+    ("enumerate", "`list.iter().enumerate()`"),
+    ("exp", "`x.exp()`"),
     ("float", "`x as f64`, or `text.parse::<f64>()?` for a string"),
+    ("floor", "`x.floor()`"),
     ("int", "`x as i64`, or `text.parse::<i64>()?` for a string"),
     ("len", "`list.len()`"),
     ("list", "`vec![1, 2, 3]`"),
+    ("pow", "`x.powf(y)`, or `x.pow(2)` for integers"),
     ("print", "`println!(\"{x}\")`"),
     ("range", "`0..n`"),
+    ("reversed", "`list.iter().rev()`"),
     ("round", "`x.round()`"),
     ("set", "`HashSet::new()`"),
     ("sorted", "`list.sort()`, which sorts the list in place"),
@@ -64,6 +72,7 @@ const PYTHON: [(&str, &str); 17] = [
     ("str", "`x.to_string()`"),
     ("sum", "`list.iter().sum::<f64>()`"),
     ("type", "`:type x`, on a line of its own at the top of a cell"),
+    ("zip", "`one.iter().zip(&other)`"),
 ];
 
 /// Python's types and their Rust equivalents.
@@ -91,10 +100,14 @@ const MODULES: [&str; 12] = [
     "time",
 ];
 
-/// Whether one of the compiler's suggestions would mislead beside our advice: `f32` for a variable, or fewer arguments
-/// for a decimal comma.
+/// Whether one of the compiler's suggestions would mislead beside our advice: `f32` for a variable, fewer arguments for
+/// a decimal comma, `waits[1::]` for a slice, or a name that resembles `math`.
 pub fn overrules(diagnostic: &Diagnostic, suggestion: &str) -> bool {
+    let line = diagnostic.primary().and_then(|span| span.text.first());
     suggestion.contains("like `f32`")
+        || diagnostic.code().is_empty()
+            && line.is_some_and(|it| habits::misleads_compiler(&it.text))
+        || modules::advice(diagnostic).is_some()
         || is_pythons_print(diagnostic)
         || diagnostic.code() == "E0061" && has_decimal_comma(diagnostic)
 }
@@ -108,6 +121,9 @@ pub fn advice(diagnostic: &Diagnostic, may_guess: bool) -> Option<String> {
         return may_guess.then(|| format!(
             "`{name}` is a function of the library; if you mean a variable, run the cell that defines it"
         ));
+    }
+    if let Some(advice) = modules::advice(diagnostic) {
+        return Some(advice.to_owned());
     }
     let advice = match diagnostic.code() {
         "" if says("prefix `f` is unknown") => FORMAT,

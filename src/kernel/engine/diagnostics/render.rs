@@ -98,7 +98,8 @@ pub fn underline(report: &Diagnostic, lines: &Lines, cell: &Cell) -> Option<Unde
     let helps = report
         .children
         .iter()
-        .filter(|it| it.level == diagnostic::Level::Help && report.prints(it));
+        .filter(|it| it.level == diagnostic::Level::Help && report.prints(it))
+        .filter(|it| !super::advice::overrules(report, &it.message));
     let help = helps.take(1).map(|help| {
         match help.suggestions().map(str::trim).find(|it| !it.is_empty()) {
             Some(code) => format!("{}: `{code}`", help.message),
