@@ -115,7 +115,7 @@ class ReadingView {
     const outcome = isFolded || this.opened.has(cell) ? outcomeOf(cell.model) : null;
     cell.toggleClass("pillars-marked", Boolean(outcome));
     cell.toggleClass("pillars-folded", isFolded);
-    cell.toggleClass("pillars-quiet", isFolded && Boolean(outcome?.isQuiet));
+    cell.toggleClass("pillars-quiet", isFolded && (outcome?.isQuiet || cell.outputHidden));
     if (!outcome) return this.marks.get(cell)?.remove();
 
     const mark = this.marks.get(cell) ?? this.newMark(cell);
