@@ -71,7 +71,9 @@ impl Chapters {
         let Count { copied, kept } = copy_with(&originals()?, &folder, edition, self.solutions)?;
         told!("notebooks copied to {}: {copied}", folder.display());
         if kept > 0 {
-            told!("notebooks that were there already and are unchanged: {kept}");
+            told!(
+                "notebooks that were there already and are unchanged: {kept}; none was overwritten"
+            );
         }
         announce(&folder);
         let left_out = self.solutions.left_out().iter().map(|name| folder.join(name));
