@@ -2,6 +2,8 @@
 
 import json
 import re
+import shutil
+from pathlib import Path
 
 import nbformat
 import pytest
@@ -24,6 +26,26 @@ let written = busy.clone().crash(0, 2000.0..4000.0).partition(&[&[1, 2], &[0, 3,
 let history = written.load_from(8000.0, 1.1).run(raft, 0).history;
 claim("The history is the same.", session.scenarios()[0].run(raft, 0).history == history);"""
 QUEUE = 'let experiment = LiveView::of_queue("Shop", &Queue::mm1(1.2, 1.0), 200.0, 1); experiment.play();'
+CHAPTERS = Path(__file__).parents[3] / "notebooks"
+# A comparison with all four charts, a long verdict and three groups.
+TALLEST = """data! { struct Solo { value: Option<i64> } }
+impl Actor for Solo {
+    type Object = RegisterSpec;
+    type Message = ();
+    fn on_request(&mut self, id: Request, call: RegisterCall, cx: &mut Context<Self>) {
+        let RegisterCall::Write(new) = call else { return cx.reply(id, RegisterReply::Value(self.value)) };
+        self.value = Some(new);
+        cx.reply(id, RegisterReply::Written)
+    }
+    fn on_message(&mut self, _: usize, _: (), _: &mut Context<Self>) {}
+    fn label(&self) -> String { format!("holds {}", RegisterReply::Value(self.value)) }
+}
+let busy = Scenario::nodes(5).arrivals(Arrivals::poisson(0.1)).service(Distribution::exponential(0.5));
+let busy = busy.timeout(60.0).retries(Backoff::constant(10.0, 2)).until(20_000.0);
+LiveView::of("Solo", &System::of(5, |_| Solo { value: None }), &busy)
+    .beside(&LiveView::of_replicas("ABD", Abd::new, &busy))
+    .replay("at 2000: crash 0 1\\nat 6000: cut 0 3\\nat 7000: cut 1")
+    .play();"""
 # Counts what scripts schedule in half a second, and the frames that the view draws.
 WORK = """async picture => {
   const pause = () => new Promise(done => setTimeout(done, 500));
@@ -62,6 +84,53 @@ class LiveViews(Lab):
 
     def film(self, cell=0):
         return json.loads(self.cells.nth(cell).locator("[data-news]").get_attribute("data-news"))["film"]
+
+    def fits_the_screen(self, view):
+        """All of the view is seen at once, at its start, in its middle and at its end."""
+        self.page.set_viewport_size({"width": 1366, "height": 768})
+        slider = view.get_by_role("slider")
+        last = int(slider.get_attribute("max"))
+        for frame in (0, last // 4, last // 2, last):
+            slider.fill(str(frame))
+            view.evaluate("it => it.scrollIntoView({block: 'center'})")
+            expect(view).to_be_in_viewport(ratio=1, timeout=20_000)
+
+    def test_the_views_of_the_chapters_fit_a_laptop_screen(self):
+        shutil.copytree(CHAPTERS / "shared", self.folder / "files/shared")
+        for name in ("01-queueing.ipynb", "05-quorums.ipynb", "06-cap.ipynb"):
+            with self.subTest(name):
+                cells = [it for it in nbformat.read(CHAPTERS / name, 4).cells if it.cell_type == "code"]
+                codes = [it.source for it in cells if not it.id.startswith("claims")]
+                live = [at for at, code in enumerate(codes) if "LiveView::" in code]
+                self.write(name, [*codes[: live[-1] + 1], "1"])
+                self.open(name)
+                self.run_all()
+                for at in live:
+                    self.cells.nth(at).scroll_into_view_if_needed()
+                    self.fits_the_screen(self.cells.nth(at).locator(".pillars-play-board .picture"))
+                self.page.close()
+
+    def test_a_comparison_fits_a_laptop_screen_and_shows_restarts_and_groups(self):
+        self.start("tallest.ipynb", TALLEST)
+        solo, abd = self.view.locator(".design").all()
+        self.go(40)
+        self.after(lambda: self.button("Heal all and restart").press("Enter"))
+        self.fits_the_screen(self.view)
+
+        self.go(100)
+        expect(solo.locator(".verdict")).to_contain_text("Nodes 0 and 1 have restarted without their memory.")
+        expect(solo.locator(".card", has_text="lost its memory")).to_have_count(2)
+        expect(solo.locator(".card", has_text="behind")).not_to_have_count(0)
+        expect(abd.locator(".card", has_text="lost its memory")).to_have_count(0)
+        expect(abd.locator(".verdict")).to_contain_text("answered nobody")
+
+        # Each card comes to rest on the island of its group.
+        islands = [it.bounding_box() for it in abd.locator(".island").all()]
+        self.assertEqual(len(islands), 3)
+        for card, side in zip(abd.locator(".card").all(), [0, 1, 2, 0, 2], strict=True):
+            card.evaluate("it => Promise.all(it.getAnimations().map(move => move.finished))")
+            box, island = card.bounding_box(), islands[side]
+            self.assertTrue(island["x"] < box["x"] < box["x"] + box["width"] < island["x"] + island["width"])
 
     def test_a_run_is_disturbed_by_mouse_and_keyboard_and_its_cell_repeats_it(self):
         self.start("stores.ipynb", STORES)
@@ -118,6 +187,11 @@ class LiveViews(Lab):
         self.start("queue.ipynb", QUEUE)
         calm = self.film()
         self.go(100)
+        expect(self.view.get_by_label("Load", exact=True)).to_have_value("1.2")
+        self.after(lambda: self.view.get_by_label("Load", exact=True).select_option("0.9"))
+        self.assertEqual(self.film()["script"], ["at 100: load 0.75"])
+        expect(self.view.locator(".shop")).to_contain_text("1 server, load 0.9")
+        self.after(self.button("Remove 100: load 0.9").click)
         self.after(lambda: self.view.get_by_label("Servers", exact=True).select_option("2"))
         self.after(self.button("Remove 100: servers 2").click)
         self.assertEqual(self.film(), calm)

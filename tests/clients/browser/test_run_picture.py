@@ -39,6 +39,24 @@ CELLS = [
     let drawn = SpaceTime::of(&[text, "b"]).message(0, 1, 0.0..1.0, text).event(1, 1.0, text);
     explore(slider("delay", 1..=2, 1), |n| Stepper::new(&format!("{{text}} {{n}}"), "ms", &drawn));""",
 ]
+ACROSS_THE_CUT = """data! { struct Alone { value: Option<i64> } }
+impl Actor for Alone {
+    type Object = RegisterSpec;
+    type Message = i64;
+    fn on_request(&mut self, id: Request, call: RegisterCall, cx: &mut Context<Self>) {
+        let RegisterCall::Write(new) = call else { return cx.refuse(id) };
+        cx.to_all(new);
+        cx.reply(id, RegisterReply::Written)
+    }
+    fn on_message(&mut self, _: usize, new: i64, _: &mut Context<Self>) { self.value = Some(new) }
+    fn label(&self) -> String { format!("holds {}", RegisterReply::Value(self.value)) }
+}
+let schedule = "the network cuts off node 2
+    node 0 gets request 0 from client 0: write 1
+    all messages arrive
+    node 1 crashes
+    node 1 restarts";
+Stepper::of("Across the cut", &System::of(3, |_| Alone { value: None }).replay(schedule))"""
 PICTURE = ".pillars-motion .picture"
 STATE = """picture => {
     const all = (parent, part, what) => [...parent.querySelectorAll(part)].map(what);
@@ -110,6 +128,22 @@ class RunPicture(Lab):
         picture.get_by_role("slider").press("End")
         self.agrees(picture, 11)
 
+    def test_a_picture_is_low_and_shows_groups_and_copies_that_are_behind(self):
+        self.write("low.ipynb", [CELLS[2], ACROSS_THE_CUT])
+        self.open("low.ipynb")
+        self.page.set_viewport_size({"width": 1366, "height": 768})
+        self.run_all()
+        for cell in self.cells.all():
+            cell.scroll_into_view_if_needed()
+            picture = cell.locator(PICTURE)
+            picture.get_by_role("slider").press("End")
+            expect(picture.locator(".said").first).to_be_visible()
+            self.assertLessEqual(picture.bounding_box()["height"], 400)
+
+        expect(picture.locator(".island")).to_have_count(2)
+        expect(picture.locator(".card:not(.client) .badge")).to_have_text(["up to date", "behind", "behind"])
+        expect(picture.locator(".card", has_text="lost its memory")).to_contain_text("node 1")
+
     def agrees(self, picture, step):
         expect(picture).to_have_attribute("data-step", str(step))
         expect(picture.get_by_role("slider")).to_have_attribute("aria-valuetext", f"step {step} of 11")
@@ -151,7 +185,7 @@ class RunPicture(Lab):
             logs = {node: entries for when, node, entries in self.logs if when < time + 0.05}
             self.assertEqual(raft.evaluate(STATE)["logs"], [logs.get(node, []) for node in range(5)], time)
             sentences.append(raft.locator(".sentence").text_content())
-            self.assertEqual(raft.locator(".stage .wall").count(), 8 if 90 <= time < 120 else 0, time)
+            self.assertEqual(raft.locator(".stage .island").count(), 2 if 90 <= time < 120 else 0, time)
         self.assertTrue(logs and any("The network cuts off node 0." in sentence for sentence in sentences))
 
         hostile.get_by_role("slider").press("End")
@@ -222,7 +256,7 @@ class RunPicture(Lab):
         expect(status).to_contain_text("No promise is broken")
         picture.get_by_role("button", name="One step back").click()
         take(10, "the network cuts off node 2", "node 2")
-        expect(picture.locator(".stage .wall")).to_have_count(4)
+        expect(picture.locator(".stage .island")).to_have_count(2)
         take(11, "the network heals", "node 2")
         picture.get_by_role("button", name="Deliver all").click()
         expect(status).to_contain_text("breaks the promise")
