@@ -210,6 +210,9 @@ class Course(Reader):
         self.assertNotIn("by a factor of about 1.6", excerpted)
 
     def test_a_slider_moves_and_a_diagram_steps(self):
+        # The pictures would otherwise play by themselves.
+        self.page.emulate_media(reduced_motion="reduce")
+        self.addCleanup(self.page.emulate_media, reduced_motion="no-preference")
         page = self.open("notebooks/05-quorums.html")
         expect(page.locator(".card", has_text="wrong password!").first).to_be_visible()
         page.get_by_role("slider").first.press("ArrowRight")

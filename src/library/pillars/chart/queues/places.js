@@ -31,6 +31,10 @@ const SEAT = 32;
 const LABEL = 22;
 export const DOOR = 28;
 const COUNT = 38;
+// The width of a dispatcher's box, and where its lines end and the queues behind it begin.
+export const BALANCER = 62;
+export const FAN = 92;
+const BEHIND = FAN + 20;
 // With more servers than this, a dispatcher has thin rows.
 const MOST_ROWS = 12;
 
@@ -67,7 +71,7 @@ export function rowsOf(lane, width) {
   const [left, right] = [DOOR, width - DOOR];
   let top = lane.isDispatched ? LABEL : 0;
   const rows = lane.sites.map((site) => {
-    const row = lane.isDispatched ? dispatched(lane.sites.length, top, left, right) : station(site, top, left, right);
+    const row = lane.isDispatched ? dispatched(lane.sites.length, top, BEHIND, right) : station(site, top, left, right);
     top = row.bottom;
     return row;
   });
@@ -82,7 +86,7 @@ export function rowsOf(lane, width) {
  */
 function dispatched(servers, top, left, right) {
   const isThin = servers > MOST_ROWS;
-  const height = isThin ? clamp(Math.floor(360 / servers), 4, 10) : SEAT - 2;
+  const height = isThin ? clamp(Math.floor(360 / servers), 4, 10) : SEAT - 4;
   const [y, size] = [top + height / 2, isThin ? Math.min(TINY, height) / 27 : 1];
   const box = { x: left, y: top + Number(!isThin), width: right - left - height - 4, height: isThin ? height : height - 2 };
   const seats = [{ x: right - height / 2, y, size }];

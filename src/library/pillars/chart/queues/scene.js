@@ -8,6 +8,8 @@ import { Stage, outline } from "./stage.js";
 // The least width of a run or a curve that stands beside another, and the gap between them.
 const COLUMN = 310;
 const GAP = 28;
+// From this width, a balancer's curve stands beside its servers, which would otherwise push it off a laptop's screen.
+const WIDE = 760;
 // The seconds for the usual step with one server, and for the rest of the run.
 const PACE = 0.2;
 const LATER = 4;
@@ -93,9 +95,13 @@ export function begin(film, controls, host) {
     layout(width) {
       const each = inColumns(lanes, width);
       lanes.classList.toggle("tight", each < 2 * COLUMN);
-      for (const { stage, curves, plots } of runs) {
-        stage.layout(each);
-        const plot = inColumns(plots, each);
+      for (const { lane, stage, curves, plots, element } of runs) {
+        const isBeside = lane.isDispatched && runs.length === 1 && each >= WIDE;
+        const forCurves = isBeside ? Math.max(COLUMN, Math.round(0.38 * each)) : each;
+        element.classList.toggle("beside", isBeside);
+        element.style.setProperty("--curves", `${forCurves}px`);
+        stage.layout(isBeside ? each - forCurves - GAP : each);
+        const plot = inColumns(plots, forCurves);
         curves.forEach((curve) => curve.layout(plot));
       }
     },
@@ -108,6 +114,6 @@ export function begin(film, controls, host) {
       }
     },
   };
-  // The picture opens with its curves complete, and plays from the start.
+  // Until the picture plays, it shows its curves complete.
   controls.show(scene, last);
 }

@@ -1,6 +1,6 @@
 // The stations of one run, and the jobs that move between them.
 import { colour, html, set, shape, svg } from "../../display/motion/elements.js";
-import { DOOR, rowsOf } from "./places.js";
+import { BALANCER, DOOR, FAN, rowsOf } from "./places.js";
 import { gain } from "./replay.js";
 import { figure } from "./sentences.js";
 
@@ -15,6 +15,9 @@ import { figure } from "./sentences.js";
 const GLIDE = 12;
 /** @type {[import("./replay.js").Change, string][]} */
 const TALLIES = [["finishes", "served"], ["rejected", "turned away"], ["gives up", "gave up"]];
+// A single queue with one server is magnified by this factor, if the picture is at least this wide.
+const ZOOM = 1.5;
+const ROOMY = 620;
 const stillness = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** @param {Place} place */
@@ -46,9 +49,10 @@ export class Stage {
   beyond = new Map();
   /** @type {HTMLElement[]} */
   counts = [];
+  /** @type {SVGElement[]} the lines from a dispatcher to its servers */
+  routes = [];
   shown = NaN;
   width = 0;
-  height = 0;
 
   /** @param {import("./replay.js").Replay} replay */
   constructor(replay) {
@@ -64,18 +68,24 @@ export class Stage {
     this.element = html("div", { class: "stage" });
   }
 
-  /** @param {number} width */
-  layout(width) {
+  /** @param {number} room the width in pixels */
+  layout(room) {
+    const { sites, isDispatched } = this.lane;
+    const isSingle = !isDispatched && sites.length === 1 && sites[0].seats === 1 && !sites[0].name;
+    const zoom = isSingle && room >= ROOMY ? ZOOM : 1;
+    const width = room / zoom;
     const { rows, height } = rowsOf(this.lane, width);
-    [this.rows, this.width, this.height, this.shown] = [rows, width, height, NaN];
-    const drawing = svg("svg", { width, height, "aria-hidden": true });
+    [this.rows, this.width, this.shown] = [rows, width, NaN];
+    const drawing = svg("svg", { width: room, height: zoom * height, viewBox: `0 0 ${width} ${height}`, "aria-hidden": true });
+    if (isDispatched) this.addBalancer(drawing);
+    if (zoom > 1) this.addCaption(drawing, rows[0]);
     this.beyond.clear();
     this.servers = rows.map((row, site) => {
       const isOutside = this.lane.sites[site].service === "backoff";
       if (row.queue) this.addLine(drawing, row.queue, isOutside ? "outside" : row.seats[0]?.size < 1 ? "thin" : "track");
       if (row.pool) this.addLine(drawing, row.pool, "server");
       if (this.lane.isDispatched && (row.seats[0].size === 1 || site % 10 === 0)) {
-        drawing.append(svg("text", { class: "small end", x: DOOR - 7, y: row.y }, String(site)));
+        drawing.append(svg("text", { class: "small end", x: FAN + 16, y: row.y }, String(site)));
       }
       return row.seats.map(({ x, y, size }) => {
         const side = 27 * size;
@@ -92,9 +102,31 @@ export class Stage {
     this.counts = labelled.map(() => html("span", { class: "count" }));
     const labels = labelled.map(({ name, next }, site) => {
       const named = html("span", { class: "site", title: name }, html("b", {}, name), html("span", { class: "soft" }, name && next && ` → ${next}`));
-      return html("div", { class: "label", style: `top:${rows[site].top}px` }, named, this.counts[site]);
+      return html("div", { class: zoom > 1 ? "label large" : "label", style: `top:${rows[site].top}px` }, named, this.counts[site]);
     });
     this.element.replaceChildren(drawing, ...labels);
+  }
+
+  // A dispatcher's box stands halfway between its first server and its last.
+  middle() {
+    return (this.rows[0].y + this.rows[this.rows.length - 1].y) / 2;
+  }
+
+  /** @param {SVGElement} drawing */
+  addBalancer(drawing) {
+    const y = this.middle();
+    this.routes = this.rows.map((row) => svg("path", { class: "route", d: `M${BALANCER} ${y}L${FAN} ${row.y}` }));
+    const box = svg("rect", { class: "balancer", x: 1, y: y - 14, width: BALANCER - 1, height: 28, rx: 6 });
+    drawing.append(...this.routes, box, svg("text", { class: "middle named", x: BALANCER / 2, y }, "balancer"));
+  }
+
+  /**
+   * Names the server of a single queue. The count of the waiting jobs stands above the queue itself.
+   * @param {SVGElement} drawing
+   * @param {import("./places.js").Row} row
+   */
+  addCaption(drawing, { seats }) {
+    drawing.append(svg("text", { class: "middle caption", x: seats[0].x, y: seats[0].y + 20 }, "server"));
   }
 
   /**
@@ -119,6 +151,8 @@ export class Stage {
       replay.go(step);
       this.put(this.cast(), step > this.shown && step - this.shown <= GLIDE && !stillness.matches);
       this.label();
+      const chosen = replay.steps[step].filter((move) => move.change === "joins").map((move) => move.site);
+      this.routes.forEach((route, site) => route.classList.toggle("chosen", chosen.includes(site)));
       this.shown = step;
     }
     this.servers.forEach((servers, site) => {
@@ -207,7 +241,8 @@ export class Stage {
     this.jobs.append(element);
     if (!glides) return element;
     // A job that has waited beyond the last place only fades in.
-    const door = { x: 0, y: this.lane.isDispatched ? (this.rows[0].y + this.height) / 2 : this.rows[site].y, size: this.rows[site].seats[0]?.size ?? 1 };
+    const [x, y] = this.lane.isDispatched ? [BALANCER, this.middle()] : [0, this.rows[site].y];
+    const door = { x, y, size: this.rows[site].seats[0]?.size ?? 1 };
     element.animate([{ offset: 0, opacity: 0, ...(step > this.shown && { transform: moved(door) }) }], { duration: 320, easing: "ease-out" });
     return element;
   }

@@ -17,6 +17,9 @@ const PITCH: i32 = 34;
 const PLOT: i32 = 150;
 /// With more servers than this, a dispatcher's queues are bars.
 const MOST_ROWS: usize = 12;
+/// The width of a dispatcher's box, and of the box together with its lines to the queues.
+const BALANCER: i32 = 132;
+const FAN: i32 = 190;
 const MEAN: RGBColor = COLOURS[1];
 
 /// The jobs at a station at one moment.
@@ -182,10 +185,26 @@ impl Column<'_> {
         if run.is_dispatched && crowds.len() > MOST_ROWS {
             return self.bars(sheet, &crowds);
         }
+        let indent = if run.is_dispatched { self.balancer(sheet, crowds.len() as i32) } else { 0 };
+        self.left += indent;
         for (index, crowd) in crowds.iter().enumerate() {
             self.station(sheet, index, crowd);
         }
+        self.left -= indent;
         self.y += 12;
+    }
+
+    /// Draws a dispatcher with a line to each of its queues, and returns the width that this takes.
+    fn balancer(&self, sheet: &mut Sheet, servers: i32) -> i32 {
+        let row = PITCH + 6;
+        let at = (self.left + BALANCER / 2, self.y + servers * row / 2);
+        for server in 0..servers {
+            let queue = (self.left + FAN, self.y + server * row + row / 2 + 17);
+            sheet.line(vec![(self.left + BALANCER, at.1), queue], OUTLINE, 2);
+        }
+        sheet.sketch.block(Area::around(at, (BALANCER, PITCH + 10)), WHITE, INK, 2);
+        sheet.sketch.text(at, "balancer", SMALL, BALANCER - 8);
+        FAN
     }
 
     fn station(&mut self, sheet: &mut Sheet, index: usize, crowd: &Crowd) {

@@ -27,7 +27,7 @@ const ICONS = {
   back: "M3 3h2v10H3ZM13 3v10L6 8Z",
   on: "M11 3h2v10h-2ZM3 3v10l7-5Z",
 };
-const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
+export const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** @param {string} path */
 const icon = (path) => svg("svg", { viewBox: "0 0 16 16", "aria-hidden": true }, svg("path", { d: path }));
@@ -42,6 +42,10 @@ export class Controls {
   isVisible = false;
   width = 0;
   frame = 0;
+  // Whether the reader has played, paused or moved the picture.
+  isUsed = false;
+  // Is called when the reader uses the controls, and when the picture starts or stops playing.
+  onChange = () => {};
 
   constructor() {
     this.play = button({ class: "play" }, () => this.toggle());
@@ -102,10 +106,27 @@ export class Controls {
     this.play.replaceChildren(icon(isPlaying ? ICONS.pause : ICONS.play));
     // A screen reader could not keep up with the sentences of a picture that plays.
     set(this.sentence, { "aria-live": isPlaying ? "off" : "polite" });
+    this.onChange();
+  }
+
+  use() {
+    this.isUsed = true;
+    this.onChange();
+  }
+
+  /**
+   * Plays from a step to the end.
+   * @param {number} step
+   */
+  playFrom(step) {
+    this.setPlaying(true);
+    [this.position, this.target] = [step, this.scene?.last ?? 0];
+    this.run();
   }
 
   toggle() {
     if (!this.scene) return;
+    this.use();
     this.setPlaying(!this.isPlaying);
     if (this.isPlaying && this.position >= this.scene.last) this.position = 0;
     this.target = this.isPlaying ? this.scene.last : Math.ceil(this.position);
@@ -113,10 +134,16 @@ export class Controls {
   }
 
   /**
-   * Goes to a step at once.
+   * Goes to a step at once, at the reader's request.
    * @param {number} step
    */
   go(step) {
+    this.use();
+    this.moveTo(step);
+  }
+
+  /** @param {number} step */
+  moveTo(step) {
     this.position = this.target = clamp(step, 0, this.scene?.last ?? 0);
     this.run();
   }
@@ -128,6 +155,7 @@ export class Controls {
   by(steps) {
     const now = Math.ceil(this.position);
     if (steps !== 1 || now === this.scene?.last) return this.go(now + steps);
+    this.use();
     this.setPlaying(false);
     [this.position, this.target] = [now, now + 1];
     this.run();

@@ -15,8 +15,12 @@ pub const WITHOUT_SCRIPTS: &str = "<p class=\"pillars-still\" style=\"font-size:
                                appear when you run the cells up to this one.</p>";
 
 /// The modules and the style that all pictures share.
-const MODULES: [&str; 3] =
-    [include_str!("elements.js"), include_str!("controls.js"), include_str!("projector.js")];
+const MODULES: [&str; 4] = [
+    include_str!("elements.js"),
+    include_str!("controls.js"),
+    include_str!("autoplay.js"),
+    include_str!("projector.js"),
+];
 const STYLE: &str = include_str!("motion.css");
 
 /// What encloses a script and a still in the HTML of an output.

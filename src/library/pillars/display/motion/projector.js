@@ -1,13 +1,17 @@
 // The element of HTML that shows a film.
+import { Autoplay } from "./autoplay.js";
 import { Controls } from "./controls.js";
 import { html } from "./elements.js";
 
 /**
  * Where the reader was in the picture that an element last held. A slider of `explore` replaces the picture, and the
  * new one goes on from there.
- * @type {WeakMap<Element, Controls>}
+ * @type {WeakMap<Element, Autoplay>}
  */
 const earlier = new WeakMap();
+
+// The browser reports whenever another tenth of a picture comes into view or leaves it.
+const TENTHS = Array.from({ length: 11 }, (_, tenth) => tenth / 10);
 
 /** @param {string} packed */
 async function unpack(packed) {
@@ -17,10 +21,13 @@ async function unpack(packed) {
 
 /**
  * @param {Controls} controls
- * @param {Controls | undefined} before
+ * @param {Autoplay | undefined} replaced
  */
-function goOn(controls, before) {
-  if (!before?.scene || !controls.scene) return;
+function goOn(controls, replaced) {
+  // A picture that has not started yet leaves the start to the new one.
+  if (!replaced || replaced.state === "waiting") return;
+  const before = replaced.controls;
+  if (!before.scene || !controls.scene) return;
   controls.speed.value = before.speed.value;
   controls.go(Math.round((before.position / Math.max(1, before.scene.last)) * controls.scene.last));
   if (before.isPlaying) controls.toggle();
@@ -39,13 +46,15 @@ export function define(tag, style, begin) {
   class MovingPicture extends HTMLElement {
     controls = new Controls();
     hasBegun = false;
-    sight = new IntersectionObserver((seen) => this.controls.setVisible(seen[seen.length - 1].isIntersecting));
+    autoplay = new Autoplay(this, this.controls);
+    sight = new IntersectionObserver((seen) => this.see(seen[seen.length - 1]), { threshold: TENTHS });
     // The layout changes the height, so it waits for the next frame.
     size = new ResizeObserver(() => requestAnimationFrame(() => this.fit()));
 
     async connectedCallback() {
       this.sight.observe(this);
       this.size.observe(this);
+      this.autoplay.connect();
       if (this.hasBegun) return;
       this.hasBegun = true;
       const frame = this.closest(".pillars-explored");
@@ -58,15 +67,25 @@ export function define(tag, style, begin) {
       begin(film, this.controls, this);
       if (frame && frame.querySelector(tag) === this) {
         goOn(this.controls, earlier.get(frame));
-        earlier.set(frame, this.controls);
+        earlier.set(frame, this.autoplay);
       }
       this.fit();
+      // The picture has another height than its still, so the browser must measure again how much of it is in view.
+      this.sight.disconnect();
+      if (this.isConnected) this.sight.observe(this);
     }
 
     disconnectedCallback() {
       this.sight.disconnect();
       this.size.disconnect();
       this.controls.setVisible(false);
+      this.autoplay.disconnect();
+    }
+
+    /** @param {IntersectionObserverEntry} seen */
+    see(seen) {
+      this.controls.setVisible(seen.isIntersecting);
+      this.autoplay.see(seen);
     }
 
     fit() {
