@@ -7,7 +7,7 @@ use serde_json::json;
 /// a bare text, also where the extension is missing. `pillars check` counts a style sheet with our classes as the player.
 const HIDE_ERROR: &str = "<style class=\"pillars-record\">\
     .jp-OutputArea-child:has(+ * .pillars-record) \
-    [data-mime-type='application/vnd.jupyter.widget-view+json']:not(:has(*)) { display: none; }</style>";
+    .jp-OutputArea-output.jupyter-widgets:not(:has(*)) { display: none; }</style>";
 
 /// The record, with the style sheet that hides a dead widget above it.
 pub fn below_widget(record: Bundle) -> Bundle {
