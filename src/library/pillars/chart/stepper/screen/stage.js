@@ -88,7 +88,9 @@ export class Stage {
     const margin = Math.max(6, this.highlights.margin);
     const below = lanes.length > nodes ? ABOVE_CLIENT + CLIENT + 4 : margin;
     const room = { width: width - 2 * margin, height: height - margin - below };
-    const whole = ring(ellipse(nodes), room, card, nodes > 6 ? 16 : nodes > 5 ? 50 : 22);
+    const roomy = ring(ellipse(nodes), room, card, nodes > 6 ? 16 : nodes > 5 ? 50 : 22);
+    // Five large cards move closer together before the picture grows.
+    const whole = nodes === 5 && bottomOf(roomy) > room.height ? ring(ellipse(nodes), room, card, 7) : roomy;
 
     this.seatings.clear();
     for (const cuts of new Set(this.run.cuts)) {
