@@ -3,6 +3,12 @@
 use crate::common::notebooks::{chapters, read_notebook as notebook};
 use crate::{root, source};
 
+/// The text of the cell with a chapter's goals, prerequisites and time. It is the first cell, or follows the opening animation.
+pub fn goals_of(chapter: &serde_json::Value) -> String {
+    let mut texts = chapter["cells"].as_array().unwrap().iter().map(source);
+    texts.find(|text| text.contains("**Time:**")).expect("a chapter states its time")
+}
+
 /// A chapter is what its last run wrote, with the course's seed, and a claim is the library's: a
 /// figure tried with another seed, or a claim that only prints, must not be given to a class.
 #[test]
@@ -40,9 +46,9 @@ fn the_numbers_are_the_reading_order() {
     for (at, (path, name)) in paths.iter().zip(&names).enumerate() {
         let chapter = notebook(path);
         let cells = chapter["cells"].as_array().unwrap();
-        let (first, last) = (source(&cells[0]), source(&cells[cells.len() - 1]));
+        let (goals, last) = (goals_of(&chapter), source(&cells[cells.len() - 1]));
         let before =
-            first.lines().find(|line| line.contains("**Before this:**")).unwrap_or_default();
+            goals.lines().find(|line| line.contains("**Before this:**")).unwrap_or_default();
         for (place, needed) in names.iter().enumerate().filter(|(_, it)| before.contains(**it)) {
             assert!(
                 place <= at && (is_elective(name) || !is_elective(needed)),

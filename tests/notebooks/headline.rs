@@ -35,6 +35,19 @@ fn a_moving_picture_follows_the_title_with_nothing_but_collapsed_code_between() 
 }
 
 #[test]
+fn guards_stand_only_in_collapsed_cells() {
+    for chapter in CHAPTERS {
+        let cells = cells(chapter);
+        let guards: Vec<_> = cells.iter().filter(|it| source(it).contains("const _:")).collect();
+        assert!(!guards.is_empty(), "{chapter}");
+        for cell in guards {
+            let is_collapsed = cell["metadata"]["jupyter"]["source_hidden"] == true;
+            assert!(is_collapsed, "{chapter}, cell {}", cell["id"]);
+        }
+    }
+}
+
+#[test]
 fn ticks_share_a_line_and_an_answer_has_its_explanation_in_its_fold() {
     for chapter in CHAPTERS {
         for cell in cells(chapter) {

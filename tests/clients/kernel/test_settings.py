@@ -42,7 +42,7 @@ SETTINGS = {
     },
     "06": {
         "NODES": ["3", "7", "0", "Quorum 4, side of 5"],
-        "CUT_OFF": ["1", "3", "0", "fewer than half"],
+        "CUT_OFF": ["1", "3", "0", "at most half"],
         "DURATION": ["100.0", "2000.0", "-1.0", "agree in 100 %"],
         "DEADLINE": ["3.0", "100.0", "0.0", "unanswered"],
         "RETRIES": ["0", "15", "1000", "Unbounded queues"],
@@ -107,11 +107,16 @@ def test_a_change_gives_results_or_one_sentence(number, name):
         results(number, name, smaller)
     assert words in " ".join(results(number, name, larger))
     if impossible:
-        assert re.search("Panic: |evaluation panicked: ", results(number, name, impossible, is_possible=False)[0])
+        shown = results(number, name, impossible, is_possible=False)
+        if name.isupper():
+            assert "CompileError: evaluation panicked: " in shown[-1]
+        else:
+            assert "Panic: " in shown[0]
 
 
 def results(number, name, value, is_possible=True):
-    """What the edited cell and those that depend on it show in a new kernel."""
+    """What the edited cell and those that depend on it show in a new kernel. As in JupyterLab, the run ends at a guard
+    that refuses the value."""
     cells, shown = cells_of(number), []
     with kernel() as client:
         outdated(client, cells)
@@ -128,7 +133,15 @@ def results(number, name, value, is_possible=True):
             has_failed = re.search("CompileError|Crashed|Panic(?!: claim failed)", shown[-1])
             assert not has_failed or REFUSAL.search(shown[-1]) or cell is edited and not is_possible
             assert "NaN" not in shown[-1] or "claim failed" in shown[-1]
+            if has_failed and cell.id.endswith("-guard"):
+                break
     return shown
+
+
+def test_the_claims_of_chapter_6_hold_for_two_equal_halves():
+    shown = " ".join(results("06", "NODES", "4"))
+    assert "both halves are refused" in shown
+    assert not re.search("Panic|CompileError", shown)
 
 
 def test_majorities_of_seven_have_an_inversion():
