@@ -42,10 +42,13 @@ READS: dict[str, Reads] = {
     "test_surface": (),
     # tests/clients/browser
     **dict.fromkeys(
-        ["test_browser", "test_live", "test_notebook", "test_queue_picture", "test_run_picture"],
+        ["test_browser", "test_notebook", "test_queue_picture", "test_run_picture"],
         (*OUTPUTS, "notebooks/01b-*", *SHARED, "publishing"),
     ),
+    "test_live": (*OUTPUTS, "notebooks/0[156]*", *SHARED, "publishing"),
     "test_invitations": (*OUTPUTS, "notebooks/[0-9]*", *SHARED, "src/cli/setup/chapters.sha256"),
+    **dict.fromkeys(["test_invitation_results", "test_reopened"], (*OUTPUTS, "publishing")),
+    "test_openings": (*OUTPUTS, "publishing", "notebooks/0[01567]*", *SHARED),
     # tests/clients/grading
     **dict.fromkeys(
         [f"test_homework{it}" for it in ("", "_class", "_fairness", "_files", "_lists", "_round", "_upload")], GRADING
@@ -69,6 +72,8 @@ READS: dict[str, Reads] = {
     **dict.fromkeys(["test_builds", "test_edits", "test_faults", "test_soak"], (*OUTPUTS, *SHARED)),
     **dict.fromkeys(["test_boards", "test_settings"], (*OUTPUTS, "notebooks/[0-9]*", *SHARED)),
     "test_played": OUTPUTS,
+    "test_saved_moves": (*OUTPUTS, *CHECKS),
+    "test_judges": (*OUTPUTS, "notebooks/0[567]*", *SHARED, "tests/notebooks/solutions/*"),
     "test_doubts": (*OUTPUTS, "docs/estimates.md"),
     "test_experiments": (*OUTPUTS, "docs/experiments.md"),
     "test_first_start": (*OUTPUTS, "notebooks/0[01]-*", *SHARED),

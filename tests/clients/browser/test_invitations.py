@@ -54,7 +54,6 @@ class Invitations(Lab):
 
     def test_chapter_0_plays_before_any_cell_has_run_and_takes_a_prediction(self):
         self.open("00-pillars.ipynb")
-        self.press("opening", "Play")
         expect(self.cell("opening").get_by_role("button", name="Pause")).to_be_visible()
         expect(self.page.locator(".jp-InputPrompt", has_text=re.compile(r"\d"))).to_have_count(0)
         names = ["05-quorums.ipynb", "06-cap.ipynb", "01-queueing.ipynb", "added.ipynb"]

@@ -486,7 +486,9 @@
         optional: [ICommandPalette],
         activate,
       };
-      return () => ({ __esModule: true, default: plugin });
+      const features = ["predictions", "reading-view", "saved-moves", "start-page"];
+      const further = await Promise.all(features.map(async (name) => (await import(`./${name}.js`)).plugins(shared)));
+      return () => ({ __esModule: true, default: [plugin, ...further.flat()] });
     },
   };
 })();

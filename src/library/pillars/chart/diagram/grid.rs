@@ -1,10 +1,11 @@
 //! Nodes in rows and columns, with two sets among them.
 
-use super::super::draw::{COLOURS, INK, OUTLINE, TEXT};
+use super::super::draw::{INK, OUTLINE, TEXT};
+use super::super::meaning::{Meaning, neutral};
 use super::super::placing::Area;
 use super::sketch::light;
 use super::{Diagram, TOP, WIDTH, at_most, listed};
-use plotters::style::WHITE;
+use plotters::style::{RGBColor, WHITE};
 
 const PITCH: i32 = 120;
 /// The largest number of rows, and of columns.
@@ -55,30 +56,38 @@ impl Diagram {
         let place = |column: usize, row: usize| {
             (left + PITCH * column as i32 + PITCH / 2, TOP + PITCH * row as i32 + PITCH / 2)
         };
+        let colours =
+            [0, 1].map(|at| Meaning::of_name(sets[at].0).map_or(neutral(at), Meaning::colour));
         for (at, node) in nodes.iter().enumerate() {
             let is_in = [squares, discs].map(|set| set.contains(node));
-            drawn.member(place(at % COLUMNS, at / COLUMNS), 52, is_in);
+            drawn.member(place(at % COLUMNS, at / COLUMNS), 52, is_in, colours);
             drawn.sketch.text(place(at % COLUMNS, at / COLUMNS), node, TEXT * 1.2, 64);
         }
         for (row, name) in [first, second].into_iter().enumerate() {
             let (x, y) = (place(COLUMNS, 0).0 + 60, TOP + 80 + 80 * row as i32);
-            drawn.member((x, y), 26, [row == 0, row == 1]);
+            drawn.member((x, y), 26, [row == 0, row == 1], colours);
             drawn.sketch.text_from((x + 48, y), name, TEXT, 220);
         }
         drawn
     }
 
     /// Adds a node with the signs of the sets that it is in.
-    fn member(&mut self, at: (i32, i32), radius: i32, [has_square, has_disc]: [bool; 2]) {
+    fn member(
+        &mut self,
+        at: (i32, i32),
+        radius: i32,
+        [has_square, has_disc]: [bool; 2],
+        colours: [RGBColor; 2],
+    ) {
         let (fill, border) =
-            if has_square { (light(COLOURS[0]), COLOURS[0]) } else { (WHITE, OUTLINE) };
+            if has_square { (light(colours[0]), colours[0]) } else { (WHITE, OUTLINE) };
         if has_square || !has_disc {
             let width = if has_square { 5 } else { 1 };
             self.sketch.block(Area::around(at, (2 * radius, 2 * radius)), fill, border, width);
         }
         if has_disc {
             self.sketch.dot(at, radius * 4 / 5, INK);
-            self.sketch.dot(at, radius * 4 / 5 - 3, light(COLOURS[1]));
+            self.sketch.dot(at, radius * 4 / 5 - 3, light(colours[1]));
         }
     }
 }

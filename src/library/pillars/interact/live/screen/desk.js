@@ -5,7 +5,7 @@ import { LiveScene } from "./scene.js";
 
 /** @typedef {import("./film.js").Film} Film */
 /** @typedef {import("../../../display/motion/controls.js").Controls} Controls */
-/** @typedef {{turn: number, film: Film, asked: string | null, trouble: string | null, isUnsaved?: boolean}} News */
+/** @typedef {{turn: number, film: Film, asked: string | null, trouble: string | null}} News */
 
 // Each button, its line with # for the nodes, and what it does to them.
 const FAULTS = [
@@ -18,7 +18,6 @@ const LOADS = [0.1, 0.25, 0.5, 0.75, 0.9, 1, 1.1, 1.25, 1.5, 2, 3];
 const SERVERS = Array.from({ length: 20 }, (_, at) => at + 1);
 // So many milliseconds after an intervention, the reader is told that no answer has come.
 const PATIENCE = 1500;
-const UNSAVED = "The page was reloaded, so the notebook no longer saves this session. To keep it, copy it as a cell.";
 
 /**
  * Shows a value in a list. The list may be open, so it is left alone unless the value is new.
@@ -95,14 +94,14 @@ class Desk {
     const text = this.widgets.querySelector("[data-news]")?.getAttribute("data-news");
     if (!text || text === this.text) return;
     /** @type {News} */
-    const { turn, film, asked, trouble, isUnsaved } = JSON.parse((this.text = text));
+    const { turn, film, asked, trouble } = JSON.parse((this.text = text));
     if (this.pending && asked !== null && asked !== this.pending.join("\n")) return;
 
     clearTimeout(this.timer);
     const step = asked === null && !this.pending ? 0 : this.step;
     const hasFocus = [this.session, this.controls.body].some((it) => it.matches(":focus-within"));
     [this.film, this.pending] = [film, undefined];
-    this.hint.textContent = trouble ? `Nothing has changed: ${trouble}.` : isUnsaved ? UNSAVED : "";
+    this.hint.textContent = trouble ? `Nothing has changed: ${trouble}.` : "";
     this.cell.textContent = cellOf(film.script);
     this.session.replaceChildren(...film.script.map((line) => this.chip(film, line)));
     for (const part of [...this.faults, this.heal]) part.hidden = isQueue(film);
