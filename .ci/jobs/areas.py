@@ -11,6 +11,7 @@ AREAS: dict[str, tuple[str, ...]] = {
     "kernel": ("src/kernel/*", "src/shared/*", "kernel-spec/*"),
     "chapters": (
         "notebooks/[0-9]*",
+        "notebooks/README.md",
         "notebooks/broken/*",
         "notebooks/slides/*",
         "notebooks/shared/*",

@@ -200,7 +200,8 @@ class StartPage(Student):
         cell.locator(".pillars-play-board .card", has_text="node 0").click()
         cell.get_by_role("dialog").get_by_title(TWO_LEADERS[0], exact=True).click()
         expect(cell.get_by_role("button", name="Start afresh")).to_be_visible()
-        self.save("b.ipynb")
+        cell.get_by_role("button", name="Start afresh").focus()
+        self.save_by_key()
 
         # The new browser has no bookmark, so the place comes from the file.
         self.restart(self.files)

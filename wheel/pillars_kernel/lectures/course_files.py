@@ -71,8 +71,9 @@ class Selection:
                 self.add_notebook(name)
         if not self.files:
             raise Mistake(f"{self.folder} has no notebook for students: add one that is neither a draft nor a solution")
-        for name in sorted(filter(CREDITS.match, self.candidates)):
-            if "/" not in name:
+        for name in sorted(self.candidates):
+            # The start page takes the weeks of the course from the README.
+            if name == "README.md" or (CREDITS.match(name) and "/" not in name):
                 self.add_file(name, "")
         check_collisions(self.files)
 

@@ -95,6 +95,15 @@ function activate(app, tracker) {
     saveMoves(panel);
     replaceErrors(panel, runActiveCell);
   };
+  // Boards and players keep JupyterLab's shortcuts away from their own keys, but saving must work there too.
+  document.addEventListener("keydown", (event) => {
+    const isSave = (event.ctrlKey || event.metaKey) && !event.shiftKey && !event.altKey && event.key === "s";
+    const isInView = event.target instanceof Element && event.target.closest(".jp-Notebook [data-lm-suppress-shortcuts]");
+    if (isSave && isInView) {
+      event.preventDefault();
+      app.commands.execute("docmanager:save");
+    }
+  }, { capture: true });
   tracker.forEach(follow);
   tracker.widgetAdded.connect((/** @type {unknown} */ _, /** @type {any} */ panel) => follow(panel));
   document.head.append(Object.assign(document.createElement("style"), { textContent: STYLE }));
