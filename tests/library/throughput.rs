@@ -77,8 +77,10 @@ fn distance_does_not_multiply_the_messages_of_multi_paxos() {
 
 #[test]
 fn multi_paxos_repeats_what_is_lost_and_recovers_from_a_backlog() {
-    let lossy = Scenario::nodes(5).loss(0.1).until(3_000.0).survey(MultiPaxos::new, 5);
-    assert!(lossy.availability(&[0, 1, 2, 3, 4]).mean > 0.98);
+    for (loss, answered) in [(0.1, 0.98), (0.2, 0.95)] {
+        let lossy = Scenario::nodes(5).loss(loss).until(3_000.0).survey(MultiPaxos::new, 5);
+        assert!(lossy.availability(&[0, 1, 2, 3, 4]).mean > answered, "{loss}");
+    }
 
     let paused = Scenario::nodes(5)
         .arrivals(Arrivals::poisson(1.4))

@@ -31,7 +31,7 @@ const BATCH: usize = 64;
 /// By default a quorum is a majority, the leader sends a heartbeat every 20 ms, and a replica that
 /// has not received one for 100 to 200 ms stands for election. Node 0 does so at the beginning.
 ///
-/// A message is sent again only when it is overdue: after four times the shortest of the recent round
+/// A message is sent again only when it is overdue: after five times the shortest of the recent round
 /// trips, but no sooner than after one heartbeat. Each repetition doubles that time, up to the
 /// election timeout.
 ///
@@ -330,15 +330,13 @@ impl MultiPaxos {
     /// Executes all commands that have become ready, and answers this node's clients.
     fn learns(&mut self, slot: u64, command: Command, out: &mut Outbox<Self>) {
         self.chosen.entry(slot).or_insert(command);
+        self.stop_forwarding(command, out);
         while let Some(command) = self.chosen.get(&self.store.applied()) {
             let Some((node, number, reply)) = self.store.apply(command) else { continue };
             if node == out.node()
-                && let Some(WaitingCall { request, timer, .. }) = self.waiting.remove(&number)
+                && let Some(waiting) = self.waiting.remove(&number)
             {
-                if let Some(timer) = timer {
-                    self.forwarding_times.record_answer(timer, out.now());
-                }
-                out.reply(request, reply);
+                out.reply(waiting.request, reply);
             }
         }
     }

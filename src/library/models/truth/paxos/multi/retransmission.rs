@@ -15,7 +15,7 @@ const SAMPLES: usize = 8;
 
 /// The timeout as a multiple of the shortest recent round trip. The shortest is used because a round trip that has
 /// needed a second attempt says nothing about the network.
-const MARGIN: f64 = 4.0;
+const MARGIN: f64 = 5.0;
 
 /// The recent round trips of one kind of message, in milliseconds.
 #[derive(Clone, Debug, Default)]
@@ -76,6 +76,17 @@ impl MultiPaxos {
         false
     }
 
+    /// Stops the timer of a forwarded call that has been decided. Its round trip is measured now and not when the call
+    /// is executed, because that wait depends on earlier slots, whose decisions may have been lost.
+    pub(super) fn stop_forwarding(&mut self, command: Command, out: &Outbox<Self>) {
+        if let Command::Call { node, number, .. } = command
+            && node == out.node()
+            && let Some(timer) = self.waiting.get_mut(&number).and_then(|it| it.timer.take())
+        {
+            self.forwarding_times.record_answer(timer, out.now());
+        }
+    }
+
     /// Repeats the oldest proposals or forwarded calls that are overdue, because they may have been lost.
     pub(super) fn resend_overdue(&mut self, out: &mut Outbox<Self>) {
         let (now, longest) = (out.now(), self.timeout);
@@ -90,7 +101,7 @@ impl MultiPaxos {
             }
         } else if let Some(leader) = self.leader {
             let overdue = self.waiting.iter_mut().filter_map(|(number, waiting)| {
-                let is_overdue = waiting.timer.as_mut().is_none_or(|it| it.expires(now, longest));
+                let is_overdue = waiting.timer.as_mut().is_some_and(|it| it.expires(now, longest));
                 is_overdue.then_some((*number, waiting.call))
             });
             for (number, call) in overdue.take(BATCH) {
