@@ -3,6 +3,7 @@
 
 use super::outcome::{Asked, Outcome};
 use super::property::Broken;
+use super::visibility::Spread;
 use crate::consistency::{ConsistencyChecker, End, Operation, Specification, Verdict};
 use std::collections::BTreeMap;
 
@@ -13,6 +14,8 @@ pub struct Facts {
     /// The number of the clients' stale reads and of all their reads. Likewise, `lost` counts lost changes and all acknowledged changes.
     pub(super) stale: (usize, usize),
     pub(super) lost: (usize, usize),
+    /// The clients' acknowledged updates, if the object defines when they are visible.
+    pub(super) updates: Vec<Spread>,
     /// Whether at least one final read was answered, and all answered final reads agree.
     pub(super) converged: bool,
     /// Whether the final reads disagree or are unanswered, but the nodes were still changing when they began.
@@ -36,11 +39,12 @@ pub(super) struct Timed {
 }
 
 impl Facts {
-    /// Checks a run for linearizability, and measures it. `stale` and `lost` are counted by its workload.
+    /// Checks a run for linearizability, and measures it. The other arguments come from its workload.
     pub(super) fn of<O: Specification + Default>(
         run: &Outcome<O>,
         stale: (usize, usize),
         lost: (usize, usize),
+        updates: Vec<Spread>,
     ) -> (Verdict, Self) {
         let timed = |(it, asked): (&Operation<O::Call, O::Reply>, &Asked)| Timed {
             asked: *asked,
@@ -62,6 +66,7 @@ impl Facts {
             requests: merged(operations.map(timed).collect(), &course.repeats),
             stale,
             lost,
+            updates,
             converged,
             is_read_early: course.is_unsettled && !converged && run.broken.is_none(),
             broken: run.broken.clone().map(|broken| (run.run, broken)),

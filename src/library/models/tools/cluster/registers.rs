@@ -1,5 +1,6 @@
 //! The calls on registers that a workload makes, and the stale reads and lost writes in their history.
 
+use super::misses::{Acknowledged, Backlog, JudgedRead, Misses};
 use crate::consistency::{
     History, KeyValueCall, MultiValueReply, RegisterAccess, RegisterCall, RegisterReply,
 };
@@ -60,107 +61,122 @@ pub(super) fn reads_of_written<R>(history: &History<KeyValueCall, R>) -> Vec<Key
     keys.into_iter().map(KeyValueCall::read).collect()
 }
 
-/// The operations on one key. Each write has its value, its start time, and its end time if it was acknowledged.
+/// The operations on one key.
 #[derive(Default)]
 pub(super) struct Key {
-    writes: Vec<(i64, f64, Option<f64>)>,
-    /// For each value, the latest end of a write of it.
-    ends: BTreeMap<i64, f64>,
-    /// The answered reads, each with its value, its start time and its index in the history.
-    reads: Vec<(Option<i64>, f64, usize)>,
+    /// The acknowledged writes, in the order of their starts.
+    writes: Vec<Acknowledged>,
+    /// For each value, the earliest start and the latest end of a call that may have written it. The end is infinite
+    /// for a write that was not acknowledged, because such a write may take effect at any later time.
+    values: BTreeMap<i64, (f64, f64)>,
+    reads: Vec<Read>,
 }
 
-/// The value that a read returned, or `None` if the reply does not belong to a read.
-pub(super) fn one_value(reply: &RegisterReply, _: &Key) -> Option<Option<i64>> {
-    match reply {
-        RegisterReply::Value(value) => Some(*value),
-        RegisterReply::Written | RegisterReply::Swapped(_) => None,
+/// An answered read, with its index in the history.
+struct Read {
+    index: usize,
+    began: f64,
+    /// The time at which the write of its value ended, or `None` if the value is invented.
+    version: Option<f64>,
+}
+
+/// A reply of a register, which may hold several values.
+pub(super) trait RegisterAnswer {
+    /// The values that a read returned, or `None` if the reply does not belong to a read.
+    fn values(&self) -> Option<impl Iterator<Item = i64>>;
+
+    /// Whether the reply says that a compare-and-set has written nothing.
+    fn is_rejection(&self) -> bool {
+        false
     }
 }
 
-/// Among the values that a read returned, the one whose write ended last.
-pub(super) fn newest_value(reply: &MultiValueReply, key: &Key) -> Option<Option<i64>> {
-    let MultiValueReply::Values(values) = reply else { return None };
-    let ended = |value: &i64| key.ended(Some(*value));
-    Some(values.iter().copied().max_by(|a, b| ended(a).total_cmp(&ended(b))))
+impl RegisterAnswer for RegisterReply {
+    fn values(&self) -> Option<impl Iterator<Item = i64>> {
+        if let Self::Value(value) = self { Some(value.iter().copied()) } else { None }
+    }
+
+    fn is_rejection(&self) -> bool {
+        *self == Self::Swapped(false)
+    }
 }
 
-pub(super) fn by_key<C: RegisterAccess, R>(
+impl RegisterAnswer for MultiValueReply {
+    fn values(&self) -> Option<impl Iterator<Item = i64>> {
+        if let Self::Values(values) = self { Some(values.iter().copied()) } else { None }
+    }
+}
+
+pub(super) fn by_key<C: RegisterAccess, R: RegisterAnswer>(
     history: &History<C, R>,
-    told: impl Fn(&R, &Key) -> Option<Option<i64>>,
 ) -> BTreeMap<u64, Key> {
     let mut keys: BTreeMap<u64, Key> = BTreeMap::new();
-    for operation in history.operations() {
+    for (index, operation) in history.operations().iter().enumerate() {
         let (key, call) = operation.call.access();
         let key = keys.entry(key).or_default();
-        if let RegisterCall::CompareAndSet(_, value) = call {
-            key.ends.insert(value, f64::INFINITY);
-        }
-        if let RegisterCall::Write(value) = call
-            && !operation.has_failed()
-        {
-            let end = operation.reply().map(|_| operation.ended);
-            key.writes.push((value, operation.invoked, end));
-            let latest = key.ends.entry(value).or_insert(f64::NEG_INFINITY);
-            *latest = latest.max(end.unwrap_or(f64::INFINITY));
-        }
+        let (invoked, ended) = (operation.invoked, operation.ended);
+        let (value, end) = match (call, operation.reply()) {
+            (RegisterCall::Read, _) => continue,
+            (_, reply) if operation.has_failed() || reply.is_some_and(R::is_rejection) => continue,
+            (RegisterCall::Write(value), Some(_)) => {
+                key.writes.push(Acknowledged { index, invoked, ended });
+                (value, ended)
+            }
+            (RegisterCall::Write(value) | RegisterCall::CompareAndSet(_, value), _) => {
+                (value, f64::INFINITY)
+            }
+        };
+        let (_, latest) = key.values.entry(value).or_insert((invoked, end));
+        *latest = latest.max(end);
     }
+
     for (index, operation) in history.operations().iter().enumerate() {
         if let (key, RegisterCall::Read) = operation.call.access()
             && let (Some(key), Some(reply)) = (keys.get_mut(&key), operation.reply())
-            && let Some(value) = told(reply, key)
+            && let Some(mut values) = reply.values()
         {
-            key.reads.push((value, operation.invoked, index));
+            // A read of several values counts as a read of the newest, unless one of them is invented.
+            let version = values.try_fold(f64::NEG_INFINITY, |newest, value| {
+                let (began, ended) = *key.values.get(&value)?;
+                (began <= operation.ended).then(|| newest.max(ended))
+            });
+            key.reads.push(Read { index, began: operation.invoked, version });
         }
     }
     keys
 }
 
-impl Key {
-    /// The time at which the write of this value ended. The time is infinite for a write that was not acknowledged,
-    /// because such a write may take effect at any later time.
-    fn ended(&self, value: Option<i64>) -> f64 {
-        let Some(value) = value else { return f64::NEG_INFINITY };
-        self.ends.get(&value).copied().unwrap_or(f64::INFINITY)
-    }
-
-    /// The indexes of the stale reads: another write started after the write of their value had ended, and
-    /// ended before they began.
-    fn stale(&self) -> Vec<usize> {
-        // The writes are in the order of their starts. For each, the earliest end of it and all later ones.
-        let mut earliest = vec![f64::INFINITY; self.writes.len() + 1];
-        for (at, (.., end)) in self.writes.iter().enumerate().rev() {
-            earliest[at] = earliest[at + 1].min(end.unwrap_or(f64::INFINITY));
-        }
-        let overwritten =
-            |ended: f64| earliest[self.writes.partition_point(|(_, invoked, _)| *invoked <= ended)];
-        let stale =
-            self.reads.iter().filter(|(value, began, _)| overwritten(self.ended(*value)) < *began);
-        stale.map(|(.., index)| *index).collect()
+impl Read {
+    /// The read shows no write that began after this time. An invented value shows none at all.
+    fn shows_until(&self) -> f64 {
+        self.version.unwrap_or(f64::NEG_INFINITY)
     }
 }
 
-pub(super) fn stale_operations(keys: &BTreeMap<u64, Key>) -> Vec<usize> {
-    keys.values().flat_map(Key::stale).collect()
-}
-
-pub(super) fn stale_reads(keys: &BTreeMap<u64, Key>) -> (usize, usize) {
-    (stale_operations(keys).len(), keys.values().map(|key| key.reads.len()).sum())
+/// A read misses a write that started after the write of the read's value had ended, and ended before the read began.
+pub(super) fn register_misses(keys: BTreeMap<u64, Key>) -> Vec<Misses> {
+    let misses = |key: Key| {
+        let mut writes = Backlog::of(key.writes);
+        let judged = |read: &Read| {
+            let missed = writes.miss_after(read.shows_until(), read.began);
+            let stale_since = missed.or(read.version.is_none().then_some(read.began));
+            JudgedRead { index: read.index, stale_since, is_whole: true }
+        };
+        let reads = key.reads.iter().map(judged).collect();
+        Misses { reads, updates: writes.last_misses().collect() }
+    };
+    keys.into_values().map(misses).collect()
 }
 
 /// Counts the lost writes and all acknowledged writes. A write is lost if every final read of its key returned a value
-/// that is older than the write.
+/// that is older than the write, or invented.
 pub(super) fn lost_writes(keys: &BTreeMap<u64, Key>, settled: f64) -> (usize, usize) {
     let (mut lost, mut all) = (0, 0);
     for key in keys.values() {
-        let finals = key.reads.iter().filter(|(_, began, _)| *began >= settled);
-        let latest = finals.map(|(value, ..)| key.ended(*value)).reduce(f64::max);
-        for (_, invoked, end) in &key.writes {
-            if end.is_some() {
-                all += 1;
-                lost += usize::from(latest.is_some_and(|latest| *invoked > latest));
-            }
-        }
+        let finals = key.reads.iter().filter(|read| read.began >= settled);
+        let latest = finals.map(Read::shows_until).reduce(f64::max);
+        all += key.writes.len();
+        lost += key.writes.iter().filter(|it| latest.is_some_and(|end| it.invoked > end)).count();
     }
     (lost, all)
 }

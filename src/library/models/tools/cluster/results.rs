@@ -5,6 +5,7 @@ use super::outcome::Outcome;
 use super::property::Broken;
 use super::requests::Requests;
 use super::scenario::Scenario;
+use super::visibility::{Spread, Visibility};
 use super::workload::Workload;
 use crate::consistency::Verdict;
 use pillars_core::checks::fraction;
@@ -216,16 +217,76 @@ impl Measured {
         latency
     }
 
-    /// The share of the clients' answered reads that returned a value which had been overwritten before
-    /// the read began, from 0 to 1, over all runs. The final reads at the end of a run do not count.
+    /// The share of the clients' answered reads that were stale, from 0 to 1, over all runs. A read
+    /// is stale if it misses an update that was acknowledged before the read began, or if it returns
+    /// a value that no updates explain. The final reads at the end of a run do not count.
     pub fn stale_reads(&self) -> Estimate {
-        self.share("read of a register", |run| run.stale)
+        self.share("read of a register, a counter or a set", |run| run.stale)
     }
 
-    /// Whether stale reads were counted. They are for registers and key-value stores, but not for
-    /// counters and sets.
+    /// Whether stale reads were counted. They are for registers, key-value stores, counters and sets.
     pub fn judges_reads(&self) -> bool {
         self.facts.iter().any(|run| run.stale.1 > 0)
+    }
+
+    /// The `p`-quantile of the time until an update is visible at every node, in milliseconds:
+    /// `visibility(0.5)` is the median. The acknowledged updates of all runs are pooled.
+    ///
+    /// The time runs from the update's acknowledgement to the start of the last read that misses it,
+    /// so it is 0 for a linearizable store. Only reads reveal it, so it is too low by up to about
+    /// [`Measured::visibility_resolution`]. An update that is [never visible](Measured::never_visible)
+    /// counts as infinitely late, and gives the result a doubt.
+    ///
+    /// The value of a counter does not tell which additions it lacks. They are taken to be the most
+    /// recent ones of other nodes.
+    ///
+    /// ```
+    /// # use pillars_state::protocols::*;
+    /// # use pillars_tools::cluster::*;
+    /// let cut = Scenario::nodes(3).isolate(0, 200.0..800.0);
+    /// assert!(cut.survey(PnCounter::new, 10).visibility(0.9).mean > 300.0);
+    /// assert_eq!(cut.survey(Abd::new, 10).visibility(0.9).mean, 0.0);
+    /// ```
+    ///
+    /// # Panics
+    /// If `p` is not at least 0 and below 1, if no update was acknowledged, or if the object is not a
+    /// register, a key-value store, a counter or a set.
+    #[track_caller]
+    pub fn visibility(&self, p: f64) -> Estimate {
+        const PLACE: &str = "ScenarioResults::visibility";
+        fraction(PLACE, p);
+        let (clients, nodes) = (self.scenario.clients, self.scenario.roles[0]);
+        if clients < nodes {
+            let sentence = format!(
+                "Only {clients} of the {nodes} nodes have a client, so an update may reach the others later; \
+                 raise `clients` to {nodes}."
+            );
+            Doubt::new(Cause::NeverSent, sentence).raise();
+        }
+        Visibility::quantile(PLACE, &self.updates(), p)
+    }
+
+    /// The resolution of [`Measured::visibility`]: the mean time between two reads of a key at one
+    /// node, in milliseconds. More reads make it finer.
+    pub fn visibility_resolution(&self) -> f64 {
+        Visibility::resolution(&self.updates())
+    }
+
+    /// The share of acknowledged updates that were not visible at every node by the end of their run,
+    /// from 0 to 1. Either a node's last read missed such an update, or a node answered no later read.
+    pub fn never_visible(&self) -> Estimate {
+        self.share("update of a register, a counter or a set", |run| {
+            (run.updates.iter().filter(|it| it.delay.is_infinite()).count(), run.updates.len())
+        })
+    }
+
+    /// Whether there are updates whose [visibility](Measured::visibility) was measured.
+    pub fn judges_updates(&self) -> bool {
+        self.facts.iter().any(|run| !run.updates.is_empty())
+    }
+
+    fn updates(&self) -> Vec<Vec<Spread>> {
+        self.facts().iter().map(|run| run.updates.clone()).collect()
     }
 
     /// The share of acknowledged changes that were lost, from 0 to 1, over all runs. A change is

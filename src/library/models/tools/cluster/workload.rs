@@ -1,13 +1,16 @@
 //! The requests that clients send in a run, for each kind of object, and what must be found at the
 //! end.
 
+use super::counter_misses::counter_misses;
 use super::facts::Facts;
 use super::losses::{lost_amount, lost_elements};
+use super::misses::{Misses, stale_operations, stale_reads};
 use super::outcome::Outcome;
 use super::registers::{
-    by_key, compare_and_set, lost_writes, newest_value, one_value, reads_of_written, register,
-    register_replies, stale_operations, stale_reads, unordered, varied_changes,
+    by_key, compare_and_set, lost_writes, reads_of_written, register, register_misses,
+    register_replies, unordered, varied_changes,
 };
+use super::set_misses::set_misses;
 use crate::consistency::{
     Causal, CausalModel, CounterCall, CounterReply, CounterSpec, History, KeyValueCall,
     KeyValueSpec, MultiValueReply, MultiValueSpec, QueueCall, QueueReply, QueueSpec, RegisterCall,
@@ -60,14 +63,24 @@ pub trait Workload:
     /// reads are those that began at the time `settled`, in milliseconds, or later.
     fn lost(history: &History<Self::Call, Self::Reply>, settled: f64) -> (usize, usize);
 
-    /// The number of reads that returned a value which had been overwritten before they began, and
-    /// the number of all reads. By default no reads are counted.
-    fn stale(_history: &History<Self::Call, Self::Reply>) -> (usize, usize) {
-        (0, 0)
+    /// The number of reads that were stale, and the number of all answered reads. A read is stale if
+    /// it misses an update that was acknowledged before it began, or returns an invented value. For
+    /// an object of your own, no reads are counted by default.
+    fn stale(history: &History<Self::Call, Self::Reply>) -> (usize, usize) {
+        Self::misses(history, &[]).map_or((0, 0), |keys| stale_reads(&keys))
     }
 
     /// The indexes of the stale reads in the history, or `None` if the object does not define them, as by default.
-    fn stale_operations(_history: &History<Self::Call, Self::Reply>) -> Option<Vec<usize>> {
+    fn stale_operations(history: &History<Self::Call, Self::Reply>) -> Option<Vec<usize>> {
+        Self::misses(history, &[]).map(|keys| stale_operations(&keys))
+    }
+
+    /// For each key, which reads have missed which updates. `nodes` has the node of each operation, or is empty.
+    #[doc(hidden)]
+    fn misses(
+        _history: &History<Self::Call, Self::Reply>,
+        _nodes: &[usize],
+    ) -> Option<Vec<Misses>> {
         None
     }
 
@@ -127,7 +140,8 @@ pub fn judge<O: Workload>(runs: &[Outcome<O>]) -> Vec<(Verdict, Facts)> {
     in_parallel(runs.len(), |number| {
         let run = &runs[number];
         let requests = run.history.first_operations(run.course.0.client_attempts);
-        Facts::of(run, O::stale(&requests), O::lost(&run.history, run.settled))
+        let updates = run.visibility().map_or_else(Vec::new, |it| it.updates);
+        Facts::of(run, O::stale(&requests), O::lost(&run.history, run.settled), updates)
     })
 }
 
@@ -193,15 +207,11 @@ impl Workload for RegisterSpec {
     }
 
     fn lost(history: &History<RegisterCall, RegisterReply>, settled: f64) -> (usize, usize) {
-        lost_writes(&by_key(history, one_value), settled)
+        lost_writes(&by_key(history), settled)
     }
 
-    fn stale(history: &History<RegisterCall, RegisterReply>) -> (usize, usize) {
-        stale_reads(&by_key(history, one_value))
-    }
-
-    fn stale_operations(history: &History<RegisterCall, RegisterReply>) -> Option<Vec<usize>> {
-        Some(stale_operations(&by_key(history, one_value)))
+    fn misses(history: &History<RegisterCall, RegisterReply>, _: &[usize]) -> Option<Vec<Misses>> {
+        Some(register_misses(by_key(history)))
     }
 }
 
@@ -255,15 +265,11 @@ impl Workload for KeyValueSpec {
     }
 
     fn lost(history: &History<KeyValueCall, RegisterReply>, settled: f64) -> (usize, usize) {
-        lost_writes(&by_key(history, one_value), settled)
+        lost_writes(&by_key(history), settled)
     }
 
-    fn stale(history: &History<KeyValueCall, RegisterReply>) -> (usize, usize) {
-        stale_reads(&by_key(history, one_value))
-    }
-
-    fn stale_operations(history: &History<KeyValueCall, RegisterReply>) -> Option<Vec<usize>> {
-        Some(stale_operations(&by_key(history, one_value)))
+    fn misses(history: &History<KeyValueCall, RegisterReply>, _: &[usize]) -> Option<Vec<Misses>> {
+        Some(register_misses(by_key(history)))
     }
 }
 
@@ -293,15 +299,14 @@ impl Workload for MultiValueSpec {
     }
 
     fn lost(history: &History<KeyValueCall, MultiValueReply>, settled: f64) -> (usize, usize) {
-        lost_writes(&by_key(history, newest_value), settled)
+        lost_writes(&by_key(history), settled)
     }
 
-    fn stale(history: &History<KeyValueCall, MultiValueReply>) -> (usize, usize) {
-        stale_reads(&by_key(history, newest_value))
-    }
-
-    fn stale_operations(history: &History<KeyValueCall, MultiValueReply>) -> Option<Vec<usize>> {
-        Some(stale_operations(&by_key(history, newest_value)))
+    fn misses(
+        history: &History<KeyValueCall, MultiValueReply>,
+        _: &[usize],
+    ) -> Option<Vec<Misses>> {
+        Some(register_misses(by_key(history)))
     }
 }
 
@@ -334,6 +339,13 @@ impl Workload for CounterSpec {
             calls.map(|call| if let CounterCall::Add(amount) = call { amount } else { 0 });
         let added = amounts.fold(0, i64::saturating_add);
         (added.min(0)..=added).rev().take(10_000).map(CounterReply::Value).collect()
+    }
+
+    fn misses(
+        history: &History<CounterCall, CounterReply>,
+        nodes: &[usize],
+    ) -> Option<Vec<Misses>> {
+        Some(vec![counter_misses(history, nodes)])
     }
 
     fn lost(history: &History<CounterCall, CounterReply>, settled: f64) -> (usize, usize) {
@@ -385,6 +397,10 @@ impl Workload for SetSpec {
         }
         replies.push(SetReply::Elements(known));
         replies.into_iter().rev().collect()
+    }
+
+    fn misses(history: &History<SetCall, SetReply>, _: &[usize]) -> Option<Vec<Misses>> {
+        Some(vec![set_misses(history)])
     }
 
     fn lost(history: &History<SetCall, SetReply>, settled: f64) -> (usize, usize) {

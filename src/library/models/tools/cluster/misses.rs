@@ -1,0 +1,90 @@
+//! Which reads have missed which acknowledged updates. Stale reads and the time until an update is visible both
+//! follow from that.
+//!
+//! A read can miss only an update that was acknowledged before the read began. Equal times count as concurrent, so a
+//! stale read always violates linearizability.
+
+/// The reads and the acknowledged updates of one key, or of a whole counter or set.
+#[derive(Debug, Default)]
+pub struct Misses {
+    pub(super) reads: Vec<JudgedRead>,
+    /// Each update's index in the history, and the start of the last read that missed it, if any did.
+    pub(super) updates: Vec<(usize, Option<f64>)>,
+}
+
+/// An answered read.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct JudgedRead {
+    /// Its index in the history.
+    pub index: usize,
+    /// If the read is stale, the time at which the oldest update that it missed was acknowledged. A read of an
+    /// invented value is always stale; if there was no update to miss, this is its own start.
+    pub stale_since: Option<f64>,
+    /// Whether it could have shown every update of its key, which a question about one element of a set cannot.
+    pub is_whole: bool,
+}
+
+pub(super) fn stale_operations(keys: &[Misses]) -> Vec<usize> {
+    let reads = keys.iter().flat_map(|key| &key.reads);
+    reads.filter(|read| read.stale_since.is_some()).map(|read| read.index).collect()
+}
+
+/// The number of stale reads, and of all answered reads.
+pub(super) fn stale_reads(keys: &[Misses]) -> (usize, usize) {
+    (stale_operations(keys).len(), keys.iter().map(|key| key.reads.len()).sum())
+}
+
+/// An acknowledged update, with its index in the history.
+#[derive(Clone, Copy)]
+pub(super) struct Acknowledged {
+    pub index: usize,
+    pub invoked: f64,
+    pub ended: f64,
+}
+
+/// Acknowledged updates in an order in which a read that misses one also misses the later ones. A read then costs
+/// the same, however many updates it misses.
+pub(super) struct Backlog {
+    pub updates: Vec<Acknowledged>,
+    /// For each position, the earliest acknowledgement from there on.
+    earliest: Vec<f64>,
+    /// For each position, the latest start of a read whose misses begin there.
+    latest_read: Vec<f64>,
+}
+
+impl Backlog {
+    pub fn of(updates: Vec<Acknowledged>) -> Self {
+        let mut earliest = vec![f64::INFINITY; updates.len() + 1];
+        for (at, update) in updates.iter().enumerate().rev() {
+            earliest[at] = earliest[at + 1].min(update.ended);
+        }
+        Self { latest_read: vec![f64::NEG_INFINITY; earliest.len()], earliest, updates }
+    }
+
+    /// Notes that a read, which `began` at that time, shows none of the updates from this position on. Returns the
+    /// oldest acknowledgement that it has missed, if any.
+    pub fn miss_from(&mut self, position: usize, began: f64) -> Option<f64> {
+        self.latest_read[position] = self.latest_read[position].max(began);
+        Some(self.earliest[position]).filter(|it| *it < began)
+    }
+
+    /// The same for a read that returned the effect of an update which ended at the time `version`. It shows no
+    /// update that began later. The updates must be in the order of their starts.
+    pub fn miss_after(&mut self, version: f64, began: f64) -> Option<f64> {
+        self.miss_from(self.updates.partition_point(|it| it.invoked <= version), began)
+    }
+
+    /// Each update's index in the history, and the start of the last read that missed it.
+    pub fn last_misses(&self) -> impl Iterator<Item = (usize, Option<f64>)> {
+        let mut latest = f64::NEG_INFINITY;
+        self.updates.iter().zip(&self.latest_read).map(move |(update, began)| {
+            latest = latest.max(*began);
+            (update.index, (latest > update.ended).then_some(latest))
+        })
+    }
+}
+
+/// The earlier of two times, either of which may be missing.
+pub(super) fn earlier(one: Option<f64>, other: Option<f64>) -> Option<f64> {
+    one.into_iter().chain(other).reduce(f64::min)
+}
