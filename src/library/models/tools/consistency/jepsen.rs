@@ -3,6 +3,7 @@
 use super::edn::{Edn, Reader, Wrong};
 use super::history::{End, History};
 use super::history_error::HistoryError;
+use super::jepsen_calls::advice;
 use super::jepsen_log::{Lines, LogEvent};
 use pillars_core::number::grouped;
 use std::collections::BTreeMap;
@@ -54,6 +55,9 @@ impl<Call: JepsenCall> History<Call, Call::Reply> {
     /// a text log. A text log must end with a line break, because otherwise its last line may be
     /// incomplete.
     ///
+    /// The type decides which operations are read. `RegisterHistory::open` reads those of one
+    /// register, and `KeyValueHistory::open` those whose values begin with a key, as in `:write [7 3]`.
+    ///
     /// # Errors
     /// If the file cannot be opened or has more than 400 MB, and in the same cases as
     /// [`History::from_edn`] and [`History::from_log`].
@@ -85,7 +89,8 @@ impl<Call: JepsenCall> History<Call, Call::Reply> {
 
     /// Reads a text log of Jepsen. An event has the form `0 :invoke :write 3`, with the process, the
     /// type, the operation and the value, separated by spaces or tabs. It stands alone in its line,
-    /// or follows the name of a logger, as in `INFO  jepsen.util - `. Its time is the number of its
+    /// or follows the name of a logger, as in `INFO  jepsen.util - ` or, on the console,
+    /// `INFO [2026-01-05 09:00:00,001] jepsen worker 0 - jepsen.util `. Its time is the number of its
     /// line.
     ///
     /// `:ok` is a reply. `:info` is a timeout, after which the operation may still take effect at
@@ -317,8 +322,13 @@ impl<Call: JepsenCall> Reading<Call> {
                     grouped(MOST_OPERATIONS)
                 ));
             }
-            let call =
-                call.ok_or_else(|| format!("this operation is unknown; expected {}", Call::FORMS))?;
+            let call = call.ok_or_else(|| {
+                format!(
+                    "this operation is unknown; expected {}{}",
+                    Call::FORMS,
+                    advice::<Call>(function, value)
+                )
+            })?;
             self.functions.insert(process, function.clone());
             return self.history.try_invoke(process, call, at).map_err(said);
         }
@@ -340,8 +350,9 @@ impl<Call: JepsenCall> Reading<Call> {
                 Some(reply) => End::Returned(reply),
                 None => {
                     return Err(format!(
-                        "this value is not a reply to {open}; expected {}",
-                        Call::FORMS
+                        "this value is not a reply to {open}; expected {}{}",
+                        Call::FORMS,
+                        advice::<Call>(function, value)
                     ));
                 }
             },

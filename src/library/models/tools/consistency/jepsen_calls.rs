@@ -7,6 +7,17 @@ use super::objects::{
     SetCall, SetReply,
 };
 
+/// Names the type of history that can read an operation which `Call` cannot, as the end of an error message.
+pub(super) fn advice<Call: JepsenCall>(function: &str, value: &Edn) -> &'static str {
+    if Call::FORMS == RegisterCall::FORMS && KeyValueCall::call(function, value).is_some() {
+        "; if the first number is a key, read the history as a `KeyValueHistory`"
+    } else if Call::FORMS == KeyValueCall::FORMS && RegisterCall::call(function, value).is_some() {
+        "; if the store has no keys, read the history as a `RegisterHistory`"
+    } else {
+        ""
+    }
+}
+
 impl JepsenCall for RegisterCall {
     type Reply = RegisterReply;
     const FORMS: &'static str =

@@ -60,6 +60,25 @@ impl Lines {
 /// The name of the logger and its message, if the line has a level, then a name with a dot, then
 /// ` -` or `:`. The loggers of events need no level.
 fn logged(line: &str) -> Option<(&str, &str)> {
+    // A message may quote a whole line of either form, so the logger that comes first counts.
+    let forms = [logged_in_file(line), logged_on_console(line)];
+    forms.into_iter().flatten().max_by_key(|(_, said)| said.len())
+}
+
+/// The console's form, in which only a space follows the logger:
+/// `INFO [2026-01-05 09:00:00,001] jepsen worker 0 - jepsen.util 0 :invoke :write 1`.
+fn logged_on_console(line: &str) -> Option<(&str, &str)> {
+    let (head, rest) = line.split_once(" - ")?;
+    let (level, thread) = head.split_once('[')?;
+    let (logger, said) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
+    // In a file's form, the logger comes before the dash.
+    let is_thread = !LOGGERS.iter().any(|it| thread.ends_with(it));
+    (LEVELS.contains(&level.trim()) && is_thread && logger.contains('.') && !said.starts_with("- "))
+        .then_some((logger.trim_end_matches(':'), said))
+}
+
+/// The form of `jepsen.log`, in which a separator follows the logger.
+fn logged_in_file(line: &str) -> Option<(&str, &str)> {
     let ends = line.match_indices([':', '-']).map(|(at, _)| at);
     ends.filter(|at| line[at + 1..].chars().next().is_none_or(char::is_whitespace))
         .take(SEPARATORS)
