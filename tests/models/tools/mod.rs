@@ -18,3 +18,4 @@ mod process_order;
 mod process_theory;
 mod promises;
 mod store;
+mod visibility;
