@@ -61,6 +61,16 @@ fn no_intervention_changes_the_past_of_a_cluster() {
 }
 
 #[test]
+fn the_lag_of_a_counter_grows_during_a_partition_and_ignores_the_future() {
+    let cut = LiveView::of_replicas("", PnCounter::new, &busy()).replay("at 200: cut 0");
+    let healed = cut.replay("at 200: cut 0\nat 600: heal");
+    assert_eq!(past(&cut, 600.0), past(&healed, 600.0));
+
+    let lag = |view: &LiveView| view.results(10.0)[0].during(850.0..1000.0).total().lag.unwrap();
+    assert!(lag(&cut) > 600.0 && lag(&healed) < 200.0, "{} and {}", lag(&cut), lag(&healed));
+}
+
+#[test]
 fn no_intervention_changes_the_past_of_a_queue() {
     let (base, time) = (|| Queue::mmc(0.18, 0.1, 2), Distribution::exponential);
     let queues = [

@@ -193,3 +193,25 @@ fn converged_warns_for_the_librarys_stores_too() {
     let runs = lossy.survey(|_| Dynamo::new(3, 1, 1).without_repair(), 3);
     assert_eq!((runs.converged().mean, causes(|| runs.converged())), (0.0, vec![]));
 }
+
+#[test]
+fn a_partition_makes_a_counters_reads_stale_and_its_updates_late() {
+    let cut = Scenario::nodes(3).arrivals(Arrivals::poisson(0.3)).isolate(0, 1_000.0..3_000.0);
+    let runs = cut.until(4_000.0).survey(PnCounter::new, 4);
+    let results = runs.over_time(100.0);
+    assert!(results.calls("read").during(1_500.0..2_500.0).share("stale").mean > 0.9);
+    assert_eq!(results.visibility(0.5), runs.visibility(0.5));
+
+    // The majority's additions from the middle of the partition reach node 0 when it heals, a second later.
+    let middle = results.nodes(&[1, 2]).during(1_950.0..2_050.0);
+    let median = middle.table().column("visible_median")[0];
+    assert!((950.0..1_150.0).contains(&median), "{median}");
+    assert_eq!(middle.total().never_visible, 0);
+    let lag = results.nodes(&[0]).during(2_900.0..3_000.0).total().lag.unwrap();
+    assert!((1_950.0..2_150.0).contains(&lag), "{lag}");
+
+    let figure = results.chart("").bundle();
+    assert!(figure.text("text/plain").unwrap().contains("visible everywhere after (ms)"));
+    let table = surveys(&[("counter", &runs)], &[]);
+    assert_eq!(table.column("visible_p99"), [runs.visibility(0.99).mean]);
+}

@@ -149,8 +149,8 @@ impl<O: Workload> SurveyTimeline for ScenarioResults<O> {
 }
 
 /// Compares protocols or scenarios: returns a table with one row for each survey. `sides` are
-/// groups of nodes, such as the two sides of a partition, with their names. All columns but the
-/// name are shares from 0 to 1:
+/// groups of nodes, such as the two sides of a partition, with their names. These columns are
+/// shares from 0 to 1:
 ///
 /// | column | share |
 /// |---|---|
@@ -160,6 +160,9 @@ impl<O: Workload> SurveyTimeline for ScenarioResults<O> {
 /// | `stale reads` | of the reads that returned an old value |
 /// | `lost` | of the acknowledged writes that were lost in the end |
 /// | `agree in the end` | of the runs at whose end all nodes agreed |
+///
+/// If some store has stale reads, `visible_median` and `visible_p99` follow. They are the time until an
+/// update is [visible](Measured::visibility) at every node, in milliseconds.
 ///
 /// ```
 /// # use pillars::prelude::*;
@@ -209,9 +212,17 @@ fn side_by_side(rows: &[(&str, &Measured)], sides: &[(&str, &[usize])]) -> Table
     if rows.iter().any(|(_, survey)| survey.judges_reads()) {
         table = table.numbers("stale reads", &column(&Measured::stale_reads));
     }
-    table
+    table = table
         .numbers("lost", &column(&Measured::lost))
-        .numbers("agree in the end", &column(&Measured::converged))
+        .numbers("agree in the end", &column(&Measured::converged));
+
+    let is_late = |it: &Measured| it.judges_reads() && it.stale_reads().mean > 0.0;
+    if rows.iter().all(|(_, it)| it.judges_updates()) && rows.iter().any(|(_, it)| is_late(it)) {
+        table = table
+            .numbers("visible_median", &column(&|survey| survey.visibility(0.5)))
+            .numbers("visible_p99", &column(&|survey| survey.visibility(0.99)));
+    }
+    table
 }
 
 #[cfg(test)]

@@ -22,7 +22,8 @@ const THIN: usize = 3;
 const MOST: usize = 10;
 
 impl OverTime {
-    /// The outcomes, the latency and the queues in one figure.
+    /// The outcomes, the latency and the queues in one figure. If some update was not visible at once, the
+    /// figure also has the [`OverTime::visibility_chart`].
     ///
     /// # Panics
     /// If `by_call` and `by_node` make more than 10 groups.
@@ -38,6 +39,9 @@ impl OverTime {
         charts.push(self.latency_chart(""));
         if !self.runs[0].occupancy.is_empty() {
             charts.push(self.queue_chart(""));
+        }
+        if self.has_late_updates() {
+            charts.push(self.visibility_chart(""));
         }
         Panels::new(title, charts).columns(groups.len().clamp(1, 2))
     }
@@ -90,6 +94,47 @@ impl OverTime {
             };
         }
         chart
+    }
+
+    /// The median and the longest time until an update is [visible](OverTime::visibility) at every node, by the time
+    /// at which the update was sent. Of more than two groups it shows only the medians. For a live view's
+    /// results, which never depend on the future, it shows the [lag](Summary::lag) instead.
+    ///
+    /// # Panics
+    /// If the object is not a register, a key-value store, a counter or a set.
+    #[track_caller]
+    pub fn visibility_chart(&self, title: &str) -> Chart {
+        assert!(
+            !self.visibility.is_empty(),
+            "OverTime::visibility_chart: these results do not tell when an update is visible; use a register, a key-value store, a counter or a set"
+        );
+        if self.counts_ends {
+            let chart = self.frame(title, "oldest update not yet visible (ms)");
+            return curve(chart, "lag", &self.intervals(), &|it| it.lag)
+                .explaining_gaps("The curve has a gap where no read was answered.");
+        }
+
+        let mut groups = self.groups();
+        groups.retain(|it| it.total().visible_median.is_some());
+
+        let mut chart = self.frame(title, "visible everywhere after (ms)");
+        for (colour, group) in groups.iter().enumerate() {
+            let intervals = group.intervals();
+            let named = |name: &str| match group.name() {
+                group if group.is_empty() => name.to_owned(),
+                group => format!("{name}, {group}"),
+            };
+            chart = curve(chart, &named("median"), &intervals, &|it| it.visible_median)
+                .looking((colour, SOLID));
+            if groups.len() <= 2 {
+                chart = curve(chart, &named("slowest"), &intervals, &|it| it.visible_slowest)
+                    .looking((colour, DASHED));
+            }
+        }
+        chart.explaining_gaps(match self.total().never_visible {
+            0 => "A curve has a gap where no update was acknowledged.",
+            _ => "Some updates never became visible at every node. A curve has a gap where its time is infinite, or where no update was acknowledged.",
+        })
     }
 
     /// The mean number of jobs that wait at the fullest node, or at each node after `by_node`.

@@ -127,7 +127,7 @@ impl OverTime {
     }
 
     #[track_caller]
-    fn check_runs(&self, place: &str) {
+    pub(super) fn check_runs(&self, place: &str) {
         self.disagreement().inspect(Doubt::raise);
         assert!(
             self.runs.len() >= 2,

@@ -5,7 +5,9 @@ mod estimates;
 mod sources;
 mod summary;
 mod table;
+mod visibility;
 
+use crate::tools::cluster::Visibility;
 use pillars_core::checks::{positive, within};
 use pillars_core::doubt::{Cause, Doubt};
 use pillars_core::number::{grouped, short};
@@ -27,12 +29,12 @@ const MOST: usize = 5_000;
 /// | outcome | meaning |
 /// |---|---|
 /// | fresh | answered, and not a stale read |
-/// | stale | a read of a value that had been overwritten before the read began |
+/// | stale | a read that misses an update which was acknowledged before the read began, or returns an invented value |
 /// | refused | all its attempts were turned away, and had no effect |
 /// | unanswered | an attempt has timed out, and may have taken effect |
 ///
-/// Only registers and key-value stores define stale reads; other objects have *answered* in place of
-/// the first two. A request counts once, for the time and the node of its first attempt.
+/// Registers, key-value stores, counters and sets define stale reads; other objects have *answered* in
+/// place of the first two. A request counts once, for the time and the node of its first attempt.
 ///
 /// ```
 /// # use pillars::prelude::*;
@@ -46,6 +48,8 @@ const MOST: usize = 5_000;
 #[non_exhaustive]
 pub struct OverTime {
     runs: Arc<[Traffic]>,
+    /// That of each run, or nothing if the object does not define it.
+    visibility: Arc<[Visibility]>,
     step: f64,
     during: Range<f64>,
     call: Option<String>,
@@ -91,6 +95,7 @@ impl OverTime {
             counts_ends: false,
             is_in_ms: true,
             runs: runs.into(),
+            visibility: Arc::default(),
         }
     }
 
@@ -146,7 +151,8 @@ impl OverTime {
     #[track_caller]
     pub fn run(&self, number: usize) -> Self {
         within("OverTime::run", "number of the run", number, 0, self.runs.len() - 1);
-        Self { runs: [self.runs[number].clone()].into(), ..self.clone() }
+        let visibility = self.visibility.get(number).cloned().into_iter().collect();
+        Self { runs: [self.runs[number].clone()].into(), visibility, ..self.clone() }
     }
 
     /// Gives each kind of call its own rows and curves.
@@ -204,18 +210,22 @@ impl OverTime {
 
     /// The attempts of the selected kind.
     fn attempts<'a>(&'a self, run: &'a Traffic) -> impl Iterator<Item = &'a Attempt> {
-        run.attempts
-            .iter()
-            .filter(|it| self.call.as_ref().is_none_or(|call| *call == run.calls[it.call]))
+        run.attempts.iter().filter(|it| self.is_selected_call(run, it))
+    }
+
+    fn is_selected_call(&self, run: &Traffic, attempt: &Attempt) -> bool {
+        self.call.as_ref().is_none_or(|call| *call == run.calls[attempt.call])
     }
 
     /// The last attempt of each selected request.
     fn requests<'a>(&'a self, run: &'a Traffic) -> impl Iterator<Item = &'a Attempt> {
-        self.attempts(run).filter(|it| {
-            it.fate.is_some()
-                && self.nodes[it.first_node]
-                && self.during.contains(&self.time_of(it))
-        })
+        self.attempts(run).filter(|it| self.is_selected_request(it))
+    }
+
+    fn is_selected_request(&self, attempt: &Attempt) -> bool {
+        attempt.fate.is_some()
+            && self.nodes[attempt.first_node]
+            && self.during.contains(&self.time_of(attempt))
     }
 
     fn time_of(&self, request: &Attempt) -> f64 {

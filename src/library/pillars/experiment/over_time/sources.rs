@@ -1,7 +1,7 @@
 //! What has results over time: simulated runs, and recorded histories.
 
 use super::OverTime;
-use crate::tools::cluster::{Outcome, ScenarioResults, Workload, observed};
+use crate::tools::cluster::{Outcome, ScenarioResults, Visibility, Workload, observed};
 use crate::tools::consistency::{
     CounterCall, CounterReply, CounterSpec, History, KeyValueCall, KeyValueSpec, QueueCall,
     QueueReply, QueueSpec, RegisterCall, RegisterReply, RegisterSpec, SetCall, SetReply, SetSpec,
@@ -22,12 +22,14 @@ pub trait Timed {
 impl<O: Workload> Timed for ScenarioResults<O> {
     fn over_time(&self, step: f64) -> OverTime {
         OverTime::of(self.runs().iter().map(Outcome::traffic).collect(), 0.0, step)
+            .with_visibility(self.runs().iter().map(Outcome::visibility).collect())
     }
 }
 
 impl<O: Workload> Timed for Outcome<O> {
     fn over_time(&self, step: f64) -> OverTime {
         OverTime::of(vec![self.traffic()], 0.0, step)
+            .with_visibility(self.visibility().map(|it| vec![it]))
     }
 }
 
@@ -45,6 +47,7 @@ macro_rules! timed_histories {
         impl Timed for [History<$call, $reply>] {
             fn over_time(&self, step: f64) -> OverTime {
                 recorded(self.iter().map(observed::<$object>).collect(), step)
+                    .with_visibility(self.iter().map(Visibility::observed::<$object>).collect())
             }
         }
     )*};

@@ -35,6 +35,14 @@ pub struct Summary {
     pub queue: Option<f64>,
     /// The share of the time for which the busiest node serves.
     pub utilization: Option<f64>,
+    /// The median time until an update of this period was [visible](OverTime::visibility) at every node.
+    pub visible_median: Option<f64>,
+    /// The longest such time. It is infinite if an update never became visible.
+    pub visible_slowest: Option<f64>,
+    /// The acknowledged updates that were not visible at every node by the end of their run.
+    pub never_visible: usize,
+    /// The replication lag that the reads of this period saw: the age of the oldest update that one of them missed.
+    pub lag: Option<f64>,
 }
 
 impl Summary {
@@ -97,6 +105,7 @@ impl OverTime {
             summary.queue = self.highest(|it| &it.waiting, &summary.during);
             summary.utilization = self.highest(|it| &it.busy, &summary.during);
         }
+        self.add_visibility(&mut all, &index);
         all
     }
 

@@ -7,7 +7,8 @@ use std::sync::Arc;
 impl OverTime {
     /// A row for each interval, or for each kind of call and node in it. The columns are `time`, at which
     /// the interval begins, `call` and `node` if they were asked for, and the fields of [`Summary`].
-    /// `queue` and `utilization` are there only if the nodes have service times.
+    /// `queue` and `utilization` are there only if the nodes have service times. The columns on visibility
+    /// are there for registers, key-value stores, counters and sets. Of these, a live view's results have only `lag`.
     pub fn table(&self) -> Table {
         let groups = self.groups();
         let mut rows: Vec<(&Self, Summary)> = vec![];
@@ -54,12 +55,21 @@ impl OverTime {
             .with("median", numbers(|it| it.median))
             .with("p99", numbers(|it| it.p99))
             .with("slowest", numbers(|it| it.slowest));
-        if self.runs[0].occupancy.is_empty() {
+        if !self.runs[0].occupancy.is_empty() {
+            table = table
+                .with("queue", numbers(|it| it.queue))
+                .with("utilization", numbers(|it| it.utilization));
+        }
+        if self.visibility.is_empty() {
             return table;
         }
-        table
-            .with("queue", numbers(|it| it.queue))
-            .with("utilization", numbers(|it| it.utilization))
+        if !self.counts_ends {
+            table = table
+                .with("visible_median", numbers(|it| it.visible_median))
+                .with("visible_slowest", numbers(|it| it.visible_slowest))
+                .counts("never_visible", &counts(&|it| it.never_visible));
+        }
+        table.with("lag", numbers(|it| it.lag))
     }
 }
 

@@ -3,7 +3,7 @@
 use super::script::{Action, Intervention};
 use crate::chart::freshness::Freshness;
 use crate::experiment::OverTime;
-use crate::tools::cluster::Scenario;
+use crate::tools::cluster::{Scenario, Visibility};
 use crate::tools::consistency::Verdict;
 use crate::work::Queue;
 use pillars_core::tempo::Tempo;
@@ -22,6 +22,7 @@ pub struct Judged {
     pub culprit: Option<String>,
     /// For each frame and each node, whether its copy is up to date.
     pub freshness: Vec<Vec<Option<Freshness>>>,
+    pub visibility: Option<Visibility>,
 }
 
 /// A node starts again after a crash, without its memory.
@@ -185,7 +186,9 @@ impl Model {
             }
         };
 
-        let mut results = OverTime::of(vec![traffic], 0.0, step);
+        let visibility =
+            verdict.as_ref().and_then(|it: &Judged| Some(vec![it.visibility.clone()?]));
+        let mut results = OverTime::of(vec![traffic], 0.0, step).with_visibility(visibility);
         (results.counts_ends, results.is_in_ms) = (true, verdict.is_some());
         (results, verdict)
     }

@@ -136,6 +136,12 @@ impl Lane {
             "median": curve(&|it| rounded(it.median)),
             "slowest": curve(&|it| rounded(it.slowest)),
         });
+        // When an update becomes visible is known only later, so the view shows the lag that reads have seen so far.
+        let lags = (0..intervals.len()).map(|at| {
+            let window = &intervals[(at + 1).saturating_sub(WINDOW)..=at];
+            rounded(window.iter().filter_map(|it| it.lag).reduce(f64::max))
+        });
+        lane["lag"] = [Value::Null].into_iter().chain(lags).collect();
         lane["outcomes"] = self.results.outcome_names().into_iter().map(outcome).collect();
         lane["faults"] = self.results.shaded().into_iter().map(fault).collect();
         lane["frames"] = self.frames().into();

@@ -220,7 +220,7 @@ fn judged<O: Workload>(run: &Outcome<O>, frame: f64) -> (Traffic, Judged) {
     };
     let traffic = run.traffic();
     let freshness = cards::freshness::<O>(&run.history, &traffic, frame);
-    (traffic, Judged { verdict, culprit, freshness })
+    (traffic, Judged { verdict, culprit, freshness, visibility: run.visibility() })
 }
 
 impl Rich for LiveView {

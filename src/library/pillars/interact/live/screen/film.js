@@ -21,6 +21,7 @@
  * @property {boolean} hasRetries
  * @property {(number | null)[]} median
  * @property {(number | null)[]} slowest
+ * @property {(number | null)[]} lag the age of the oldest update that a read has missed
  * @property {[number, number, string][]} faults from, to, and a label
  * @property {[number, string][]} verdicts each with the time from which it holds
  *

@@ -14,7 +14,7 @@ import { QueueStage } from "./queue.js";
 const LANES_APART = 24;
 // The heights of the first chart and of each further one, by the number of charts. Together they fit on a laptop's screen.
 /** @type {Record<number, number[]>} */
-const HEIGHTS = { 2: [96, 44], 3: [66, 30], 4: [44, 18] };
+const HEIGHTS = { 2: [96, 44], 3: [66, 30], 4: [44, 18], 5: [32, 12] };
 
 /**
  * @param {Film} film
@@ -38,6 +38,8 @@ function plotsOf(film, lane) {
   if (!isQueue(film) && film.lanes.some((it) => it.hasRetries)) charts.push(["Attempts a second", [attempts]]);
   charts.push([titles[1], latencies]);
   if (film.lanes.some((it) => it.frames[0]?.present.length)) charts.push([titles[2], [jobs]]);
+  const lag = { name: "", colour: "currentColor", values: lane.lag };
+  if (film.lanes.some((it) => it.lag.some(Boolean))) charts.push(["Oldest update not yet visible (ms)", [lag]]);
 
   // The stage of a queue is low, and leaves more room.
   const [first, further] = HEIGHTS[isQueue(film) ? 2 : charts.length];
