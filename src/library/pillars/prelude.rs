@@ -77,9 +77,9 @@ pub use crate::tools::cluster::{
 pub use crate::tools::consistency::{
     BadPattern, Causal, CausalModel, ConsistencyChecker, Convergence, CounterCall, CounterReply,
     CounterSpec, End, History, KeyValueCall, KeyValueHistory, KeyValueSpec, MultiValueReply,
-    MultiValueSpec, Operation, QueueCall, QueueReply, QueueSpec, RandomHistory, RegisterCall,
-    RegisterHistory, RegisterReply, RegisterSpec, Sequential, SessionReport, SetCall, SetReply,
-    SetSpec, Specification, StaleRead, Verdict, Violation,
+    MultiValueSpec, Operation, QueueCall, QueueReply, QueueSpec, RandomHistory, ReadValidity,
+    RegisterCall, RegisterHistory, RegisterReply, RegisterSpec, Sequential, SessionReport, SetCall,
+    SetReply, SetSpec, Specification, StaleRead, Verdict, Violation,
 };
 pub use crate::tools::fuzz::{
     Consistency, FaultKind, Fuzzer, Liveness, Nemesis, check_replica, fuzz, shrink,

@@ -182,7 +182,7 @@ impl Design {
         let consistency = self.fuzzer.consistency;
         let what =
             consistency.is_safety().then(|| self.object.violation(consistency, ledger))??;
-        Some((consistency.name(), what))
+        Some((consistency.safety_name(), what))
     }
 }
 

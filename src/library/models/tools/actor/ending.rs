@@ -4,6 +4,7 @@ use super::design::{Breach, EVERY_CALL};
 use super::step::{Action, Ending, Step};
 use super::world::{Call, World};
 use crate::cluster::KEPT;
+use crate::consistency::Retention;
 use crate::encoding::Data;
 use crate::fuzz::{ANSWERED, AVAILABLE, Consistency, Liveness, RECOVERS};
 use crate::model_check::promises::{Obligations, Premise, Promise, members};
@@ -216,13 +217,13 @@ impl World<'_> {
         let (read, object) = (self.calls.last().filter(|it| it.is_new)?, &self.design.object);
         let reply = read.answer.as_ref()?.as_ref()?;
         let is_due = self.design.must_show_updates(self.nodes.iter().all(|node| node.is_up));
-        (is_due && object.misses_update(&self.ledger, read.request)?).then(|| {
-            let (call, reply) = (self.named(read), object.reply_text(reply));
-            (
-                read.node,
-                (KEPT, format!("{call} gets “{reply}”, which misses an acknowledged update")),
-            )
-        })
+        let Retention::Lost(_, why) =
+            is_due.then(|| object.retention(&self.ledger, read.request))?
+        else {
+            return None;
+        };
+        let (call, reply) = (self.named(read), object.reply_text(reply));
+        Some((read.node, (KEPT, format!("{call} gets “{reply}”, {why}"))))
     }
 
     fn named(&self, call: &Call) -> String {

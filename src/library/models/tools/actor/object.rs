@@ -3,8 +3,8 @@
 use super::interface::Service;
 use super::ledger::{Entry, Ledger};
 use super::value::Value;
-use crate::cluster::{Kinds, Request, is_read, lost_update};
-use crate::consistency::History;
+use crate::cluster::{Kinds, Request, is_read, retention};
+use crate::consistency::{History, Retention};
 use crate::fuzz::{Consistency, Undecided};
 use pillars_core::sim::Rng;
 use std::marker::PhantomData;
@@ -20,8 +20,20 @@ pub(super) trait Object: Send + Sync {
     /// The varied calls for that request, which may refer to the `others`, and the reads.
     fn varied(&self, number: usize, others: [usize; 2]) -> Vec<Value>;
     fn kinds(&self) -> Kinds;
-    /// Whether the reply to a read misses an update that was acknowledged before the read began, if one was.
-    fn misses_update(&self, ledger: &Ledger, read: Request) -> Option<bool>;
+    /// Whether the reply to a read shows the updates that were acknowledged before the read began.
+    fn retention(&self, ledger: &Ledger, read: Request) -> Retention;
+
+    /// Whether that reply misses such an update, if there is one and the check can tell.
+    fn misses_update(&self, ledger: &Ledger, read: Request) -> Option<bool> {
+        match self.retention(ledger, read) {
+            Retention::Kept => Some(false),
+            Retention::Lost(..) => Some(true),
+            Retention::NoUpdates | Retention::Unknown => None,
+        }
+    }
+
+    /// What a model cannot check for this object, as a clause.
+    fn left_out(&self, consistency: Consistency) -> Option<String>;
 
     /// Whether a call is one of the reads by which nodes are compared.
     fn is_read(&self, call: &Value) -> bool;
@@ -98,12 +110,16 @@ impl<O: Service> Object for Typed<O> {
         Kinds::of::<O>()
     }
 
-    fn misses_update(&self, ledger: &Ledger, read: Request) -> Option<bool> {
+    fn retention(&self, ledger: &Ledger, read: Request) -> Retention {
         let began = ledger
             .entries
             .iter()
             .position(|(_, it)| matches!(it, Entry::Invoked(request, ..) if *request == read));
-        began.and_then(|at| lost_update::<O>(&history::<O>(ledger), at as f64))
+        began.map_or(Retention::NoUpdates, |at| retention::<O>(&history::<O>(ledger), at as f64))
+    }
+
+    fn left_out(&self, consistency: Consistency) -> Option<String> {
+        consistency.left_out::<O>().map(str::to_owned)
     }
 
     fn is_read(&self, call: &Value) -> bool {

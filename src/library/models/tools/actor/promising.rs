@@ -172,8 +172,15 @@ impl<O: Service> System<O> {
     }
 
     /// Promises that no acknowledged update is lost: once the nodes have settled, a read shows it, or an
-    /// update that did not end before it began. `Consistency::Eventual` alone promises only agreement,
-    /// which a store that ignores all writes has too.
+    /// update that did not end before it began. `Consistency::Eventual` alone promises only that the nodes
+    /// agree and invent nothing, which is also true of a store that ignores all writes.
+    ///
+    /// | object | a final read returns |
+    /// |---|---|
+    /// | register, key-value store | the value of the last acknowledged write or compare-and-set, or of a concurrent or unanswered one |
+    /// | counter | the sum of all acknowledged additions, and of any of the unanswered ones |
+    /// | set | every element that was added and not removed. If different clients add and remove an element, either may win |
+    /// | any other | a reply in which `Workload::lost` finds no loss |
     ///
     /// # Panics
     /// If the system has no clients.

@@ -55,7 +55,7 @@ impl Replay {
             });
         });
         if let Some((broken, last)) = self.broken().zip(recording.moments.last_mut()) {
-            last.is_anomaly |= promised.is_safety() && broken.property == promised.name();
+            last.is_anomaly |= promised.is_safety() && broken.property == promised.safety_name();
             last.alarms.push(format!("✗ This breaks “{}”", broken.property));
         }
         recording

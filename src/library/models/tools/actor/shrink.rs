@@ -231,7 +231,7 @@ impl Replay {
             progress();
             match &world.breach {
                 Some((promise, _)) => *promise == broken.property,
-                None if broken.property != model.name() => false,
+                None if broken.property != model.safety_name() => false,
                 None => matches!(design.object.admits(model, &world.ledger), Ok(false)),
             }
         };

@@ -14,7 +14,7 @@ use super::simulation::Simulation;
 use super::value::{Value, short};
 use crate::cluster::{Outcome, Protocol, Scenario, ScenarioResults, SpaceTime};
 use crate::encoding::Data;
-use crate::fuzz::{Consistency, Fuzzer};
+use crate::fuzz::{Consistency, Fuzzer, mark_inventions};
 use crate::model_check::promises::Promises;
 use pillars_core::checks::within;
 use pillars_core::sim::{Rng, Trials, replicate};
@@ -22,6 +22,7 @@ use std::any::{TypeId, type_name};
 use std::fmt;
 use std::marker::PhantomData;
 use std::ops::Range;
+use std::slice;
 use std::sync::Arc;
 
 /// The most nodes of a system, as of a `Scenario`.
@@ -225,6 +226,9 @@ impl<O: Service> System<O> {
     /// runs. A run ends when it breaks an invariant. It has the scenario's faults, even those that the
     /// system rules out, but its links are FIFO if the system's are.
     ///
+    /// If the system promises `Consistency::Eventual`, a run in which a read invents a value goes on
+    /// to its end, but counts as broken: see `safe` and `broken` of the results.
+    ///
     /// # Panics
     /// If the scenario has another number of nodes, or if a handler panics.
     #[track_caller]
@@ -232,7 +236,8 @@ impl<O: Service> System<O> {
     pub fn simulate(&self, scenario: &Scenario, trials: Trials) -> ScenarioResults<O> {
         let scenario = self.fitted("System::simulate", scenario).reseeded(trials.seed);
         let simulation = Simulation::<O>::of(&self.design);
-        let runs = replicate(trials.replications, |number| simulation.run(&scenario, number));
+        let mut runs = replicate(trials.replications, |number| simulation.run(&scenario, number));
+        mark_inventions(self.design.fuzzer.consistency, &mut runs);
         ScenarioResults::of(&scenario, runs)
     }
 
@@ -243,7 +248,10 @@ impl<O: Service> System<O> {
     #[track_caller]
     #[inline(never)]
     pub fn outcome(&self, scenario: &Scenario, run: u64) -> Outcome<O> {
-        Simulation::<O>::of(&self.design).run(&self.fitted("System::outcome", scenario), run)
+        let scenario = self.fitted("System::outcome", scenario);
+        let mut outcome = Simulation::<O>::of(&self.design).run(&scenario, run);
+        mark_inventions(self.design.fuzzer.consistency, slice::from_mut(&mut outcome));
+        outcome
     }
 
     /// Simulates the run of a scenario that has the number `run`, and records it as a space-time
@@ -254,7 +262,10 @@ impl<O: Service> System<O> {
     #[track_caller]
     #[inline(never)]
     pub fn trace(&self, scenario: &Scenario, run: u64) -> (Outcome<O>, SpaceTime) {
-        Simulation::<O>::of(&self.design).trace(&self.fitted("System::trace", scenario), run)
+        let scenario = self.fitted("System::trace", scenario);
+        let (mut outcome, diagram) = Simulation::<O>::of(&self.design).trace(&scenario, run);
+        mark_inventions(self.design.fuzzer.consistency, slice::from_mut(&mut outcome));
+        (outcome, diagram)
     }
 
     #[track_caller]

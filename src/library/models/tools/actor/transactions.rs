@@ -1,7 +1,7 @@
 //! The object of a store with transactions over several keys.
 
 use crate::cluster::{Workload, measured_here, unordered};
-use crate::consistency::{Hint, History, Specification, judged_here};
+use crate::consistency::{EventualChecks, Hint, History, ReadValidity, Specification, judged_here};
 use crate::encoded;
 use pillars_core::sim::Rng;
 use std::collections::{BTreeMap, BTreeSet};
@@ -80,6 +80,10 @@ impl Specification for TransactionSpec {
 
     judged_here!();
 
+    fn eventual_checks(&self) -> Option<EventualChecks<Transaction, Committed>> {
+        Some(EventualChecks { validity, retention: None })
+    }
+
     fn initial(&self) -> Self::State {
         BTreeMap::new()
     }
@@ -98,6 +102,34 @@ impl Specification for TransactionSpec {
     fn hint(&self, call: &Transaction, _: Option<&Committed>) -> Hint {
         if call.writes.is_empty() { Hint::OnlyReads } else { Hint::Nothing }
     }
+}
+
+/// Checks that each transaction returns the keys that it reads, with values that other transactions have written.
+fn validity(history: &History<Transaction, Committed>) -> ReadValidity {
+    let mut writers: BTreeMap<(u64, i64), Vec<usize>> = BTreeMap::new();
+    for (index, operation, reply) in history.calls_and_replies() {
+        let Some(Committed(found)) = reply else {
+            for (key, value) in &operation.call.writes {
+                writers.entry((*key, *value)).or_default().push(index);
+            }
+            continue;
+        };
+        if !found.keys().eq(&operation.call.reads) {
+            let why = "the reply must list exactly the keys that the transaction reads".to_owned();
+            return ReadValidity::Invented { operation: index, why };
+        }
+
+        // A transaction reads before it writes, so its own writes explain nothing.
+        let is_written = |it: &_| writers.get(it).is_some_and(|all| all[..] != [index]);
+        let mut values = found.iter().filter_map(|(key, value)| Some((*key, (*value)?)));
+        if let Some((key, value)) = values.find(|it| !is_written(it)) {
+            let why = format!(
+                "no other transaction that may have committed had asked to write {value} to k{key}"
+            );
+            return ReadValidity::Invented { operation: index, why };
+        }
+    }
+    ReadValidity::PartlyChecked("whether transactions are atomic and isolated")
 }
 
 impl Workload for TransactionSpec {

@@ -2,8 +2,10 @@
 
 use super::kinds::kind_of;
 use super::outcome::{Asked, Course, Outcome};
+use super::property::Broken;
 use super::workload::Workload;
 use crate::consistency::{End, History};
+use crate::fuzz::Consistency;
 use pillars_core::traffic::{Attempt, Fate, Traffic};
 use std::collections::BTreeMap;
 use std::fmt::{Display, Write as _};
@@ -69,7 +71,10 @@ impl<O: Workload> Outcome<O> {
     #[doc(hidden)]
     #[inline(never)]
     pub fn traffic(&self) -> Traffic {
-        let broken = self.broken.as_ref().map(|it| (it.at, it.property.to_owned()));
+        // A run goes on after a read has invented a value.
+        let ends_run = |it: &&Broken| it.property != Consistency::Eventual.safety_name();
+        let broken =
+            self.broken.as_ref().filter(ends_run).map(|it| (it.at, it.property.to_owned()));
         Traffic { broken, ..simulated(observed::<O>(&self.history), &self.asked, &self.course.0) }
     }
 }

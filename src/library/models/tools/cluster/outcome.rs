@@ -38,7 +38,8 @@ pub struct Outcome<O: Specification> {
     pub steps: u64,
     /// The number of the run.
     pub run: u64,
-    /// The first safety property of the protocol that was violated, if any. The run ends there.
+    /// The first safety property of the protocol that was violated, if any. The run ends there,
+    /// unless a read has invented a value under `Consistency::Eventual`.
     pub broken: Option<Broken>,
     /// The replicas' logs at each change, if the run was traced (`Scenario::trace`).
     pub logs: Vec<LogChange>,

@@ -290,7 +290,8 @@ impl Measured {
     }
 
     /// The share of acknowledged changes that were lost, from 0 to 1, over all runs. A change is
-    /// lost if no final read shows it or a later change that replaced it.
+    /// lost if no final read shows it or a later change that replaced it. For a counter, it is the
+    /// amount by which the best final read is too low or too high, as a share of all additions.
     pub fn lost(&self) -> Estimate {
         let has_looked =
             |run: &Facts| run.requests.iter().any(|it| it.asked.is_final && it.is_answered);

@@ -15,6 +15,7 @@ mod accesses;
 mod causal;
 mod convergence;
 mod edn;
+mod eventual;
 mod graph;
 mod hint;
 mod history;
@@ -31,6 +32,7 @@ mod memo;
 mod must;
 mod numbered;
 mod objects;
+mod packed_set;
 mod random;
 mod real_time;
 mod search;
@@ -44,6 +46,7 @@ pub use accesses::{AmbiguousRead, RegisterAccess};
 pub use causal::{BadPattern, Causal, CausalModel};
 pub use convergence::Convergence;
 pub use edn::Edn;
+pub use eventual::ReadValidity;
 pub use hint::{Finds, Hint, RegisterHint};
 pub use history::{End, Event, EventKind, History, Operation};
 pub use history_error::HistoryError;
@@ -73,6 +76,10 @@ pub type RegisterHistory = History<RegisterCall, RegisterReply>;
 /// ```
 pub type KeyValueHistory = History<KeyValueCall, RegisterReply>;
 
+pub(crate) use eventual::{FinalSums, Retention, required_members};
+
+#[doc(hidden)]
+pub use eventual::EventualChecks;
 #[doc(hidden)]
 pub use linearizable::judge;
 #[doc(hidden)]

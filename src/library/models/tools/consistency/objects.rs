@@ -1,8 +1,11 @@
 //! Common objects with their sequential specifications: a register, a key-value store, a counter, a
 //! set and a queue.
 
+use super::eventual::{self, EventualChecks};
 use super::hint::{Finds, Hint, RegisterHint};
+use super::packed_set::PackedSet;
 use super::specification::{Specification, judged_here};
+use super::{ConsistencyChecker, History, Verdict, judge};
 use std::collections::{BTreeSet, VecDeque};
 
 /// The specification of a register: it holds an integer, or nil at first, and offers read, write
@@ -59,6 +62,10 @@ impl Specification for RegisterSpec {
     type State = Option<i64>;
 
     judged_here!();
+
+    fn eventual_checks(&self) -> Option<EventualChecks<Self::Call, Self::Reply>> {
+        Some(eventual::REGISTER)
+    }
 
     fn initial(&self) -> Option<i64> {
         None
@@ -146,6 +153,10 @@ impl Specification for KeyValueSpec {
 
     judged_here!();
 
+    fn eventual_checks(&self) -> Option<EventualChecks<Self::Call, Self::Reply>> {
+        Some(eventual::KEY_VALUE)
+    }
+
     fn initial(&self) -> Self::State {
         vec![]
     }
@@ -210,6 +221,10 @@ impl Specification for MultiValueSpec {
     type State = Vec<(u64, i64)>;
 
     judged_here!();
+
+    fn eventual_checks(&self) -> Option<EventualChecks<Self::Call, Self::Reply>> {
+        Some(eventual::MULTI_VALUE)
+    }
 
     fn initial(&self) -> Self::State {
         vec![]
@@ -285,6 +300,10 @@ impl Specification for CounterSpec {
 
     judged_here!();
 
+    fn eventual_checks(&self) -> Option<EventualChecks<Self::Call, Self::Reply>> {
+        Some(eventual::COUNTER)
+    }
+
     fn initial(&self) -> i64 {
         0
     }
@@ -338,7 +357,13 @@ impl Specification for SetSpec {
     type Reply = SetReply;
     type State = BTreeSet<i64>;
 
-    judged_here!();
+    fn judge(&self, checker: &ConsistencyChecker, history: &History<SetCall, SetReply>) -> Verdict {
+        judge(&PackedSet::of(history), checker, history)
+    }
+
+    fn eventual_checks(&self) -> Option<EventualChecks<Self::Call, Self::Reply>> {
+        Some(eventual::SET)
+    }
 
     fn initial(&self) -> BTreeSet<i64> {
         BTreeSet::new()

@@ -1,6 +1,7 @@
 //! Sequential specifications: which replies an object gives if it handles one operation after the
 //! other.
 
+use super::eventual::EventualChecks;
 use super::hint::Hint;
 use super::linearizable::judge;
 use super::{ConsistencyChecker, History, Verdict};
@@ -76,6 +77,12 @@ pub trait Specification {
         _operations: &[(&Self::Call, Option<&Self::Reply>)],
     ) -> Vec<Option<usize>> {
         vec![]
+    }
+
+    /// The checks of eventual consistency, which only the library's own objects have.
+    #[doc(hidden)]
+    fn eventual_checks(&self) -> Option<EventualChecks<Self::Call, Self::Reply>> {
+        None
     }
 
     /// Checks a history for linearizability; call [`ConsistencyChecker::check`] instead. You need not

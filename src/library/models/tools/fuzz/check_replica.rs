@@ -9,8 +9,9 @@ use super::successes::{Fate, Successes};
 use super::trial::{Trial, partial_partition};
 use super::violations::{Judge, Violation};
 use crate::cluster::{
-    Kinds, PANICS, Protocol, Replica, Replicated, Scenario, Seen, Workload, lost_update,
+    Kinds, PANICS, Protocol, Replica, Replicated, Scenario, Seen, Workload, retention,
 };
+use crate::consistency::Retention;
 use crate::verdict::Judgement;
 use pillars_core::number::grouped;
 use pillars_core::sim::replicate;
@@ -53,7 +54,7 @@ pub(crate) struct Tested {
     pub shown: Vec<Option<Shown>>,
     pub seen: Seen,
     pub successes: Successes,
-    /// Which kinds of call are left out and why, as a clause.
+    /// Which kinds of call are left out and why, and what the model cannot check, as a clause.
     pub left_out: Option<String>,
 }
 
@@ -152,7 +153,11 @@ impl Fuzzer {
         }
 
         let Search { tried, cases, undecided, seen, mut successes, .. } = search.ranked();
-        let left_out = successes.leave_out(&kinds, has_menu);
+        let left_out =
+            match (successes.leave_out(&kinds, has_menu), self.consistency.left_out::<O>()) {
+                (Some(calls), Some(part)) => Some(format!("{calls}; {part}")),
+                (calls, part) => calls.or(part.map(str::to_owned)),
+            };
         let shown = |at: u64| cases[at as usize].report(self, protocol);
         let (mistakes, shown) = replicate(cases.len(), shown).into_iter().unzip();
         let (never, runs) = (successes.missing(), tried.iter().map(|it| it.runs).sum::<usize>());
@@ -193,8 +198,8 @@ impl Fuzzer {
                 successes.add(&operation.call.to_string(), fate);
             }
             let scenario = (!violations.is_empty()).then(|| scenario.clone());
-            successes.has_updates =
-                self.keeps_updates && lost_update::<O>(&outcome.history, outcome.settled).is_some();
+            successes.has_updates = self.keeps_updates
+                && retention::<O>(&outcome.history, outcome.settled) != Retention::NoUpdates;
             let (steps, seen) = (outcome.steps, outcome.watched.seen);
             Judged { scenario, violations, steps, is_undecided: !is_decided, seen, successes }
         };

@@ -2,8 +2,8 @@
 
 use crate::cluster::Workload;
 use crate::consistency::{
-    BadPattern, Causal, ConsistencyChecker, End, Event, EventKind, History, Sequential,
-    Specification, Verdict,
+    BadPattern, Causal, ConsistencyChecker, End, Event, EventKind, History, ReadValidity,
+    Sequential, Specification, Verdict,
 };
 
 type HistoryOf<O> = History<<O as Specification>::Call, <O as Specification>::Reply>;
@@ -26,6 +26,8 @@ enum Model {
     /// The next operation of each client, none of which fits.
     Sequential(Vec<usize>),
     Causal(BadPattern, Vec<usize>),
+    /// The reason why no updates explain the reply.
+    Eventual(String),
 }
 
 /// The checker has reached its limit.
@@ -68,6 +70,23 @@ pub(super) fn not_causal<O: Workload>(
     Ok(Some(among::<O>(history, operations.clone(), Model::Causal(pattern, operations))))
 }
 
+pub(super) fn not_valid<O: Workload>(
+    history: &HistoryOf<O>,
+) -> Result<Option<Inconsistency>, Undecided> {
+    let (operation, why) = match history.read_validity(&O::default()) {
+        ReadValidity::Valid | ReadValidity::PartlyChecked(_) => return Ok(None),
+        ReadValidity::Invented { operation, why } => (operation, why),
+        ReadValidity::Unknown => return Err(Undecided),
+    };
+
+    // If the read shows an update that is refused only later, the violation is not certain when the read returns.
+    let events = history.events();
+    let end = events.iter().rposition(|it| it.operation == operation).unwrap_or(0);
+    let so_far = history.prefix(end + 1).read_validity(&O::default());
+    let last = if matches!(so_far, ReadValidity::Invented { .. }) { end } else { events.len() - 1 };
+    Ok(Some(Inconsistency { operation, at: events[last].at, model: Model::Eventual(why) }))
+}
+
 /// A violation of a model without real time. Later operations might have explained it, so it is certain only at the end of
 /// the history.
 fn among<O: Workload>(
@@ -107,6 +126,12 @@ impl Inconsistency {
                 );
             }
             Model::Causal(pattern, all) => return format!("{}: {}", words(*pattern), list(all)),
+            Model::Eventual(why) => {
+                let (read, who) = (&operations[self.operation], client(self.operation));
+                let reply = read.reply().map(ToString::to_string).unwrap_or_default();
+                let (call, when) = (&read.call, at(self.operation));
+                return format!("{who} gets “{reply}” for “{call}”{when}, but {why}");
+            }
         };
         let (last, wrong) = (self.operation, &operations[self.operation]);
         let (who, call, when) = (client(last), &wrong.call, at(last));

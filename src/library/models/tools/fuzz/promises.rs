@@ -1,8 +1,10 @@
 //! What a protocol promises, and under which faults.
 
-use super::explain::{Inconsistency, Undecided, not_causal, not_linearizable, not_sequential};
+use super::explain::{
+    Inconsistency, Undecided, not_causal, not_linearizable, not_sequential, not_valid,
+};
 use crate::cluster::{FaultKind, Pace, Scenario, Swarm, Workload};
-use crate::consistency::{ConsistencyChecker, History};
+use crate::consistency::{ConsistencyChecker, History, ReadValidity};
 use pillars_core::checks::within;
 use pillars_core::sim::Distribution;
 
@@ -31,7 +33,9 @@ pub enum Consistency {
     /// No read misses a write that causally precedes it. The object must be a register or a
     /// key-value store.
     Causal,
-    /// Once the requests and the faults are over, all nodes come to give the same answers.
+    /// Once the requests and the faults are over, all nodes come to give the same answers. Until
+    /// then a read may be stale, but it may not invent a value: it must be explained by updates that
+    /// were called, each applied at most once. See `ReadValidity`, and `System::keeps_updates`.
     Eventual,
     /// The replies are not checked.
     Unchecked,
@@ -50,9 +54,27 @@ impl Consistency {
         }
     }
 
+    /// The part of the promise that a history can break before it is finished, in words. For
+    /// `Eventual` it is "no read invents a value", and for the other models it is the [`name`](Self::name).
+    pub const fn safety_name(self) -> &'static str {
+        match self {
+            Self::Eventual => "no read invents a value",
+            _ => self.name(),
+        }
+    }
+
     /// Whether a history that is not finished can violate the model.
     pub(crate) const fn is_safety(self) -> bool {
-        !matches!(self, Self::Eventual | Self::Unchecked)
+        !matches!(self, Self::Unchecked)
+    }
+
+    /// What the model cannot check for the object `O`, as a clause.
+    pub(crate) fn left_out<O: Workload>(self) -> Option<&'static str> {
+        let is_eventual = self == Self::Eventual && O::HAS_CLIENTS;
+        match is_eventual.then(|| History::new().read_validity(&O::default()))? {
+            ReadValidity::PartlyChecked(part) => Some(part),
+            _ => None,
+        }
     }
 
     /// Panics if the model is not defined for the object `O`.
@@ -107,7 +129,8 @@ impl Consistency {
             }
             Self::Sequential => not_sequential::<O>(checker, history),
             Self::Causal => not_causal::<O>(history),
-            Self::Eventual | Self::Unchecked => Ok(None),
+            Self::Eventual => not_valid::<O>(history),
+            Self::Unchecked => Ok(None),
         }
     }
 }

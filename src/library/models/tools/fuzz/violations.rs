@@ -5,9 +5,9 @@ use super::promises::{CHECKER, Consistency, Fuzzer, Liveness};
 use super::trial::Trial;
 use crate::cluster::{
     Asked, Broken, Debt, FLOODS, FaultKind, KEPT, Kinds, Outcome, REPLACED, RETURNS, Scenario,
-    Workload, is_read, kind_of, lost_update,
+    Workload, is_read, kind_of, retention,
 };
-use crate::consistency::Operation;
+use crate::consistency::{Operation, Retention};
 use pillars_core::sorting::SharedSort as _;
 
 pub(crate) const ANSWERED: &str = "all requests are answered while nothing is wrong";
@@ -35,8 +35,8 @@ enum Evidence {
     /// Two final reads that have got different replies.
     Disagreement(usize, usize),
     Unanswered(usize),
-    /// A final read that misses an update.
-    Lost(usize),
+    /// A final read that misses an update, and a clause that says which.
+    Lost(usize, String),
     /// A promise about the nodes' states that has come due and has not been kept.
     Owed(Debt),
 }
@@ -63,7 +63,7 @@ impl Violation {
             Evidence::Told(_) | Evidence::Owed(_) => vec![],
             Evidence::Inconsistent(found) => vec![found.operation],
             Evidence::Disagreement(one, other) => vec![*one, *other],
-            Evidence::Unanswered(operation) | Evidence::Lost(operation) => vec![*operation],
+            Evidence::Unanswered(operation) | Evidence::Lost(operation, _) => vec![*operation],
         }
     }
 
@@ -90,11 +90,9 @@ impl Violation {
                     .map(|it| format!("{} gets “{}”", client(it), operations[it].label()));
                 format!("long after the last write and the last fault, {one}, but {other}")
             }
-            Evidence::Lost(read) => {
+            Evidence::Lost(read, why) => {
                 let (who, reply) = (client(*read), operations[*read].label());
-                format!(
-                    "long after the last fault, {who} gets “{reply}”, and an acknowledged update is missing"
-                )
+                format!("long after the last fault, {who} gets “{reply}”, {why}")
             }
             Evidence::Unanswered(late) => {
                 let (who, at) = (client(*late), time(operations[*late].invoked));
@@ -135,7 +133,10 @@ impl Judge<'_> {
         let broken = outcome.broken.as_ref();
         let broken = broken.map(|it| Violation::told(it.property, it.at, it.what.clone()));
         let inconsistent = self.inconsistent(outcome);
-        let is_decided = inconsistent.is_ok();
+        let mut is_decided = inconsistent.is_ok();
+        // An invented value also spoils the final reads, and it is the better explanation.
+        let is_invented =
+            self.fuzzer.consistency == Consistency::Eventual && matches!(inconsistent, Ok(Some(_)));
         let mut all: Vec<Violation> =
             broken.into_iter().chain(inconsistent.ok().flatten()).collect();
         all.order_by(|a, b| a.at.total_cmp(&b.at));
@@ -147,8 +148,12 @@ impl Judge<'_> {
             } else {
                 all.extend(self.unanswered(outcome));
                 all.extend(self.owed(outcome));
-                all.extend(self.disagreement(outcome));
-                all.extend(self.loss(outcome));
+                if !is_invented {
+                    let loss = self.loss(outcome);
+                    is_decided &= loss.is_ok();
+                    all.extend(self.disagreement(outcome));
+                    all.extend(loss.ok().flatten());
+                }
             }
         }
         (all, is_decided)
@@ -157,7 +162,7 @@ impl Judge<'_> {
     /// Whether a run violates this safety property.
     pub fn violates<O: Workload>(&self, property: &str, outcome: &Outcome<O>) -> bool {
         outcome.broken.as_ref().is_some_and(|it| it.property == property)
-            || property == self.fuzzer.consistency.name()
+            || property == self.fuzzer.consistency.safety_name()
                 && matches!(self.inconsistent(outcome), Ok(Some(_)))
     }
 
@@ -168,7 +173,13 @@ impl Judge<'_> {
         let model = self.fuzzer.consistency;
         Ok(model.inconsistency::<O>(CHECKER, &outcome.history)?.map(|found| {
             let (at, evidence) = (found.at, Evidence::Inconsistent(found));
-            Violation { property: model.name(), at, is_safety: true, has_loss: false, evidence }
+            Violation {
+                property: model.safety_name(),
+                at,
+                is_safety: true,
+                has_loss: false,
+                evidence,
+            }
         }))
     }
 
@@ -234,13 +245,15 @@ impl Judge<'_> {
     }
 
     /// A final read that misses an acknowledged update, if the protocol promises to keep them.
-    fn loss<O: Workload>(&self, outcome: &Outcome<O>) -> Option<Violation> {
-        if !self.fuzzer.keeps_updates || !lost_update::<O>(&outcome.history, outcome.settled)? {
-            return None;
+    fn loss<O: Workload>(&self, outcome: &Outcome<O>) -> Result<Option<Violation>, Undecided> {
+        if !self.fuzzer.keeps_updates {
+            return Ok(None);
         }
-        let mut operations = outcome.history.operations().iter().zip(&outcome.asked);
-        let read = operations.position(|(it, asked)| asked.is_final && it.reply().is_some())?;
-        Some(lack(KEPT, outcome, Evidence::Lost(read)))
+        match retention::<O>(&outcome.history, outcome.settled) {
+            Retention::Lost(read, why) => Ok(Some(lack(KEPT, outcome, Evidence::Lost(read, why)))),
+            Retention::Kept | Retention::NoUpdates => Ok(None),
+            Retention::Unknown => Err(Undecided),
+        }
     }
 
     /// A lack of progress late in a partial partition: a kind of call that succeeds at no node, or a promise

@@ -252,7 +252,8 @@ impl<O: Service> Run<O> {
 fn breach<O: Service>(system: &System<O>, outcome: &Outcome<O>) -> Option<(&'static str, f64)> {
     let model = system.model();
     let wrong = model.violated_by::<O>(&outcome.history);
-    let inconsistent = wrong.map(|it| (model.name(), outcome.history.operations()[it].ended));
+    let inconsistent =
+        wrong.map(|it| (model.safety_name(), outcome.history.operations()[it].ended));
     let broken = outcome.broken.as_ref().map(|it| (it.property, it.at));
     broken.into_iter().chain(inconsistent).min_by(|a, b| a.1.total_cmp(&b.1))
 }

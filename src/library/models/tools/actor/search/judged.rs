@@ -41,7 +41,7 @@ impl Evidence<'_> {
         let mut names: Vec<&str> = design.invariants.iter().map(|(name, _)| *name).collect();
         names.extend(design.step_invariants.iter().map(|(name, _)| *name));
         if design.object.has_clients() && design.fuzzer.consistency.is_safety() {
-            names.push(design.fuzzer.consistency.name());
+            names.push(design.fuzzer.consistency.safety_name());
         }
         names.extend(self.has_logs.then_some("the nodes' committed entries agree"));
         names.push("no handler fails");

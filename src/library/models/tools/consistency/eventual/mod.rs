@@ -1,0 +1,144 @@
+//! What an eventually consistent store owes its clients besides agreement. It may be late, but it may not invent a
+//! value, and it can promise to keep the updates that it has acknowledged.
+
+mod counters;
+mod own_objects;
+mod registers;
+mod sets;
+mod sums;
+
+pub(crate) use counters::{COUNTER, FinalSums};
+pub(crate) use registers::{KEY_VALUE, MULTI_VALUE, REGISTER};
+pub(crate) use sets::{SET, required_members};
+
+use super::history::{EventKind, History, Operation};
+use super::specification::Specification;
+
+/// Whether every read of a history is explained by updates that had been called when the read
+/// returned, each applied at most once. `Consistency::Eventual` requires this of a store: a read may
+/// be stale, but it may not return an invented value, or count an addition twice.
+///
+/// An update without a response may have taken effect, and a refused update has not.
+///
+/// ```
+/// # use pillars_tools::consistency::*;
+/// let mut history = History::new();
+/// history.invoke(0, CounterCall::Add(3), 0.0).returns(0, CounterReply::Added, 1.0);
+/// history.invoke(1, CounterCall::Read, 2.0).returns(1, CounterReply::Value(0), 3.0);
+/// assert_eq!(history.read_validity(&CounterSpec), ReadValidity::Valid); // the read is only stale
+/// history.invoke(1, CounterCall::Read, 4.0).returns(1, CounterReply::Value(6), 5.0);
+/// assert!(matches!(history.read_validity(&CounterSpec), ReadValidity::Invented { operation: 2, .. }));
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ReadValidity {
+    /// Every read is explained.
+    Valid,
+    /// A reply is not explained.
+    Invented {
+        /// The index of the first such operation in the history.
+        operation: usize,
+        /// The reason, as a clause such as "no client had asked to write 7".
+        why: String,
+    },
+    /// Nothing wrong was found, but the object can be checked only in part. The clause names what
+    /// is left out.
+    PartlyChecked(&'static str),
+    /// The check gave up, because the additions to a counter have too many different sums.
+    Unknown,
+}
+
+/// Whether the final reads of a history show the updates that were acknowledged before them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Retention {
+    NoUpdates,
+    Kept,
+    /// The index of a final read, and a clause that says what is wrong with its reply.
+    Lost(usize, String),
+    Unknown,
+}
+
+/// Judges the reads that began at a time or later.
+type RetentionCheck<Call, Reply> = fn(&History<Call, Reply>, f64) -> Retention;
+
+/// The checks of one of the library's objects.
+#[doc(hidden)]
+pub struct EventualChecks<Call, Reply> {
+    pub(crate) validity: fn(&History<Call, Reply>) -> ReadValidity,
+    /// Without it, `Workload::lost` decides.
+    pub(crate) retention: Option<RetentionCheck<Call, Reply>>,
+}
+
+impl<Call, Reply> History<Call, Reply> {
+    /// Checks that no read returns an invented value, as eventual consistency requires; see
+    /// [`ReadValidity`]. The check is complete for registers, key-value stores, counters and sets. For
+    /// transactions it checks each key separately. For any other object it checks the reads that
+    /// return before a second update is called.
+    pub fn read_validity<S: Specification<Call = Call, Reply = Reply>>(
+        &self,
+        object: &S,
+    ) -> ReadValidity {
+        match object.eventual_checks() {
+            Some(checks) => (checks.validity)(self),
+            None => own_objects::validity(object, self),
+        }
+    }
+
+    /// The calls and the replies in the order in which they happened. Each has the index of its operation, and a call
+    /// has no reply. Refused operations are left out, because they must have no effect.
+    pub(crate) fn calls_and_replies(
+        &self,
+    ) -> impl Iterator<Item = (usize, &Operation<Call, Reply>, Option<&Reply>)> {
+        self.events().iter().filter_map(|event| {
+            let operation = &self.operations()[event.operation];
+            match event.kind {
+                EventKind::Invoked if !operation.has_failed() => {
+                    Some((event.operation, operation, None))
+                }
+                EventKind::Returned => Some((event.operation, operation, operation.reply())),
+                _ => None,
+            }
+        })
+    }
+
+    /// The replies to the operations that began at the time `settled` or later, each with its index and its call.
+    fn final_replies(&self, settled: f64) -> impl Iterator<Item = (usize, &Call, &Reply)> {
+        let all = self.operations().iter().enumerate();
+        all.filter(move |(_, it)| it.invoked >= settled)
+            .filter_map(|(index, it)| Some((index, &it.call, it.reply()?)))
+    }
+
+    /// The operations that were called before this one returned.
+    fn called_before(&self, operation: usize) -> impl Iterator<Item = &Operation<Call, Reply>> {
+        let events = self.events().iter();
+        events
+            .take_while(move |it| (it.operation, it.kind) != (operation, EventKind::Returned))
+            .filter(|it| it.kind == EventKind::Invoked)
+            .map(|it| &self.operations()[it.operation])
+    }
+}
+
+impl<Call, Reply> Operation<Call, Reply> {
+    fn is_acknowledged_by(&self, time: f64) -> bool {
+        self.reply().is_some() && self.ended <= time
+    }
+}
+
+/// The verdict on a reply of the wrong kind, such as "ok" for a read.
+fn wrong_kind(operation: usize) -> ReadValidity {
+    ReadValidity::Invented {
+        operation,
+        why: "that reply belongs to another kind of call".to_owned(),
+    }
+}
+
+fn was_refused(call: &impl std::fmt::Display) -> String {
+    format!("“{call}” was refused, so it must have no effect")
+}
+
+fn misses(call: &impl std::fmt::Display) -> String {
+    format!("which misses the acknowledged update “{call}”")
+}
+
+#[cfg(test)]
+mod tests;
