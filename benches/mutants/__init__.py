@@ -21,4 +21,10 @@ the ids. An explanation is indented, begins with `harmless:` or `gap:`, and appl
     04b-server Server::on_message: delete `cx.sync()`
         gap: The reason, which may go on
         over several lines.
+
+`--deletions` measures the library's searches instead of the chapters' claims. It deletes each statement of the
+protocols in chapters 5, 5a, 7 and 7e in turn, and holds none out. A `let` is not deleted, since the rest would not
+compile. A mutant is found if `fuzz(1)` or `model_check()` withholds its tick; deletions.py lists the systems. The
+subjects have names such as `deletions-07-proposer`, and all explanations are in survivors/deletions.txt. There, a gap
+needs a schedule that breaks a promise, which the command replays. Each step is an indented line that begins with `> `.
 """

@@ -8,10 +8,12 @@ from pathlib import Path
 
 from . import __doc__ as description
 from . import results
+from .deletions import deletion_subjects
 from .report import report
 from .schema import Mutant, is_held_out
 from .subjects import ROOT, Subject, subjects
-from .trial import results_of
+from .survivors import explanations
+from .trial import replay_gaps, results_of
 
 
 def arguments() -> argparse.Namespace:
@@ -20,7 +22,9 @@ def arguments() -> argparse.Namespace:
     )
     parser.add_argument("results", metavar="RESULTS", type=Path, help="a file outside the repository")
     parser.add_argument("patterns", metavar="PATTERN", nargs="*", default=["*"], help="subjects; default: all")
-    parser.add_argument("--held-out", action="store_true", help="only the mutants that are held out")
+    which = parser.add_mutually_exclusive_group()
+    which.add_argument("--held-out", action="store_true", help="only the mutants that are held out")
+    which.add_argument("--deletions", action="store_true", help="deleted statements, against the default searches")
     parser.add_argument(
         "--survivors-of", metavar="FILE", type=Path, help="run only what survived or hung there, and copy the others"
     )
@@ -40,8 +44,7 @@ def arguments() -> argparse.Namespace:
     return options
 
 
-def selected(patterns: list[str]) -> list[Subject]:
-    known = list(subjects())
+def selected(known: list[Subject], patterns: list[str]) -> list[Subject]:
     for pattern in patterns:
         if not any(fnmatch(subject.name, pattern) for subject in known):
             sys.exit(f"no subject matches {pattern}; there are {', '.join(subject.name for subject in known)}")
@@ -75,17 +78,29 @@ def run(subject: Subject, mutants: list[Mutant], options: argparse.Namespace) ->
         print(f"{result.seconds:6.1f} s  {result.outcome:12} {result.check:22} {result.id}", flush=True)
 
 
+def confirm_gaps(subject: Subject) -> None:
+    schedules = {name: it.schedule for name, it in explanations(subject).items() if it.schedule}
+    if schedules and subject.systems:
+        replay_gaps(subject, schedules)
+
+
 def main() -> None:
     options = arguments()
-    chosen = selected(options.patterns)
+    chosen = selected(list(deletion_subjects() if options.deletions else subjects()), options.patterns)
+    title = "deletions" if options.deletions else "held out" if options.held_out else "not held out"
+
+    def is_chosen(mutant_id: str) -> bool:
+        return bool(options.deletions or is_held_out(mutant_id) == options.held_out)
+
     for subject in chosen:
-        mutants = [mutant for mutant in subject.mutants if is_held_out(mutant.id) == options.held_out]
+        mutants = [mutant for mutant in subject.mutants if is_chosen(mutant.id)]
         if options.list:
             print(f"# {subject.name}: {len(mutants)} mutants, each with", ", ".join(it.id for it in subject.repeated))
             print(*(mutant.id for mutant in mutants), sep="\n")
         elif not options.report:
             run(subject, mutants, options)
-    if not options.list and not report(chosen, results.read(options.results), options.held_out):
+            confirm_gaps(subject)
+    if not options.list and not report(chosen, results.read(options.results), title, is_chosen):
         sys.exit(1)
 
 

@@ -60,8 +60,10 @@ class Scope:
         return found
 
 
-def checks_of(cells: list[Cell], protocol: int) -> list[Cell]:
+def checks_of(cells: list[Cell], protocol: int, ids: set[str] | None = None) -> list[Cell]:
     """The cells that check the protocol in the cell with this index, that one included. They do not draw.
+
+    The checks are the cells with these `ids`, or by default the claims.
 
     A cell is repeated if its statements depend on the protocol. If a name is redefined after the checks have begun, all
     cells that define it are repeated too, so that each mutant meets the definitions in the reader's order.
@@ -87,7 +89,7 @@ def checks_of(cells: list[Cell], protocol: int) -> list[Cell]:
         needs.append({index}.union(*(needs[other] for other in direct - {index})))
         defines.append(bound.union(*map(names_defined, items)))
 
-    claims = [index for index in dependent if CLAIM.search(cells[index].code)]
+    claims = [index for index in dependent if (cells[index].id in ids if ids else CLAIM.search(cells[index].code))]
     needed = sorted(needs[protocol].union(*(needs[index] for index in claims)))
     first = min(dependent.intersection(needed), default=len(cells))
     rivals = [(old, new) for old, new in combinations(needed, 2) if new >= first and defines[old] & defines[new]]

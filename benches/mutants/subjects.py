@@ -3,7 +3,7 @@
 import json
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
@@ -27,10 +27,12 @@ class Subject:
     before: list[Cell]
     definition: Cell
     after: list[Cell]
+    # Only for a subject of `--deletions`: the systems that are checked, as Rust expressions.
+    systems: list[str] = field(default_factory=list)
 
     @cached_property
     def mutants(self) -> list[Mutant]:
-        return mutants_of(self.name, self.sources)
+        return [mutant for mutant in mutants_of(self.name, self.sources) if mutant.is_deletion or not self.systems]
 
     @property
     def repeated(self) -> list[Cell]:

@@ -3,6 +3,7 @@
 import sys
 import tempfile
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 from .cells import Cell
@@ -32,6 +33,21 @@ def results_of(subject: Subject, mutants: list[Mutant]) -> Iterator[Result]:
             whole, again = trial.kernel.seconds(), sum(trial.usual.values())
             print(f"{subject.name} passes unmutated: {whole:.1f} s, of which {again:.1f} s for the checks", flush=True)
             yield from map(trial.result, mutants)
+        finally:
+            trial.kernel.close()
+
+
+def replay_gaps(subject: Subject, schedules: dict[str, list[str]]) -> None:
+    """Exits unless the schedule for each id breaks a promise with that mutant, and breaks none without it."""
+    with tempfile.TemporaryDirectory() as folder:
+        trial = Trial(replace(subject, after=[it for it in subject.after if not it.is_repeated]), Path(folder))
+        try:
+            trial.prepare()
+            for mutant in (it for it in subject.mutants if it.id in schedules):
+                schedule = schedules[mutant.id]
+                if not trial.breaks(mutant.number, schedule) or trial.breaks(0, schedule):
+                    sys.exit(f"{mutant.id}: its schedule must break a promise with the mutant, and none without it")
+                print(f"its schedule breaks a promise: {mutant.id}", flush=True)
         finally:
             trial.kernel.close()
 
@@ -97,6 +113,20 @@ class Trial:
     def must_pass(self, cell: Cell) -> None:
         if failure := self.kernel.run(cell.code, LIMIT):
             sys.exit(f"{self.subject.name} fails without a mutant, in {cell.id}: {failure.message}")
+
+    def breaks(self, number: int, schedule: list[str]) -> bool:
+        """Whether a schedule breaks a promise of some system. A schedule that cannot be replayed breaks none."""
+        (self.folder / "planted").write_text(str(number))
+        (self.folder / "schedule").write_text("\n".join(schedule))
+        self.must_pass(PLANT)
+        for system in self.subject.systems:
+            code = f'assert!({system}.replay(&std::fs::read_to_string("schedule").unwrap()).broken().is_some());'
+            failure = self.kernel.run(code, LIMIT)
+            if not failure:
+                return True
+            if failure.name in BREAKDOWNS:
+                sys.exit(f"{self.subject.name} cannot replay a schedule: {failure.name}: {failure.message}")
+        return False
 
     def result(self, mutant: Mutant) -> Result:
         if mutant.id in self.rejected:
