@@ -31,6 +31,9 @@ const CRASHING: usize = 40_000;
 /// The most steps of all walks with varied calls.
 const VARIED: usize = 10_000;
 
+/// The most steps of all walks under contention.
+const CONTENDED: usize = 60_000;
+
 /// The most states of the model checker's narrow searches.
 const NARROW: usize = 150_000;
 
@@ -119,6 +122,9 @@ impl Fuzzed {
             let more = varied.run(seed, effort * VARIED, &|| ());
             (walked.count, walked.found) = (walked.count + more.count, more.found);
         }
+        if check.mistakes.is_empty() && walked.found.is_none() {
+            walked.found = walks.under_contention(seed, effort * CONTENDED);
+        }
         let walks = (walked.count, usize::from(walked.found.is_some()));
         check.mistakes.extend(walked.found.as_ref().and_then(mistake_of));
         counterexamples.extend(walked.found);
@@ -161,7 +167,8 @@ impl Fuzzed {
 
     /// The number of walks, and of those with a mistake. A *walk* is a run without time that continues
     /// from a rare state of an earlier one, or in which nodes crash halfway through their broadcasts.
-    /// Walks follow if the simulated runs show no mistake.
+    /// Walks follow if the simulated runs show no mistake. The first number leaves out the last, short walks, in
+    /// which two nodes compete with their requests.
     pub fn walks(&self) -> (usize, usize) {
         self.walks
     }

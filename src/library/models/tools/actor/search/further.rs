@@ -1,16 +1,18 @@
 //! What follows a model check that has found nothing: runs with crashes if the check of progress has
-//! reached none, and a smaller check with varied calls.
+//! reached none, a smaller check with varied calls, and walks under contention.
 
 use super::super::design::Design;
 use super::super::gaps::EVERY_PROMISE;
 use super::super::replay::Replay;
 use super::super::step::Action;
+use super::super::walk::Walks;
 use super::calm::try_calls;
 use super::crashing::try_each;
 use super::result::{ModelCheck, counted};
 use super::stages::Stages;
 use crate::cluster::{Kinds, kind_of};
 use crate::fuzz::{FaultKind, Liveness, Successes, quoted};
+use pillars_core::sim::Rng;
 use std::sync::Arc;
 
 /// The check with varied calls gets one in so many of the states of the first, and at least so many.
@@ -18,8 +20,39 @@ use std::sync::Arc;
 const PART: usize = 24;
 const LEAST: usize = 20_000;
 
+/// The walks under contention take one step for so many states of the searches.
+const STATES_PER_STEP: usize = 10;
+
 impl Stages {
     pub fn run(&self) -> Result<ModelCheck, String> {
+        let mut check = self.with_all_calls()?;
+        if check.holds() {
+            self.try_contention(&mut check);
+        }
+        if check.found.is_none() && self.goal.is_none() {
+            check.leaves_out(self.design.object.left_out(self.design.fuzzer.consistency));
+        }
+        Ok(check)
+    }
+
+    /// Samples conflicts between requests beyond the searches, unless the reader has restricted the search.
+    fn try_contention(&self, check: &mut ModelCheck) {
+        let is_whole = self.prunes.is_empty() && self.before.is_empty() && self.depth == usize::MAX;
+        let is_open = self.bounds.is_none() && self.goal.is_none() && self.time.is_none();
+        if !(is_whole && is_open) {
+            return;
+        }
+
+        let seen: usize = check.searches.iter().map(|it| it.states).sum();
+        let call = |number: usize, random: &mut Rng| self.design.any_call(number, random);
+        let walks = Walks { design: &self.design, call: &call, crashes: false, shortens: true };
+        if let Some(run) = walks.under_contention(0, seen / STATES_PER_STEP) {
+            (check.found, check.never, check.remarks) = (Some(run), vec![], vec![]);
+        }
+    }
+
+    /// The searches with the usual calls, and then with varied ones.
+    fn with_all_calls(&self) -> Result<ModelCheck, String> {
         let (mut check, mut successes) = self.check()?;
         if check.holds() && self.goal.is_none() {
             self.try_crashes(&mut check);

@@ -162,6 +162,7 @@ pub struct ModelCheck {
     pub(super) has_clients: bool,
     /// Whether a coarse search was asked for.
     pub(super) is_coarse: bool,
+    pub(super) has_rising_bounds: bool,
 }
 
 impl ModelCheck {
@@ -288,48 +289,90 @@ impl ModelCheck {
     fn finished(&self) -> String {
         let unchecked = self.promises.promises().iter().find(|it| it.sign == Sign::Unchecked);
         let (bounds, progress) = (self.complete_bounds(), self.progress.as_deref());
+        let conflicts = self.conflicts().map_or_else(String::new, |it| format!(", but {it}"));
         match unchecked {
             Some(it) if it.promise == EVERY_PROMISE || self.never.contains(&it.why) => {
                 format!("The search proves nothing, because {}.", it.why)
             }
             Some(it) => format!(
-                "The promise “{}” is not checked, because {}. No promise of safety is broken {bounds}.",
+                "The promise “{}” is not checked, because {}. No promise of safety is broken {bounds}{conflicts}.",
                 it.promise, it.why
             ),
-            None if progress.is_none() => format!("Safety only. No promise is broken {bounds}."),
+            None if progress.is_none() => {
+                format!("Safety only. No promise is broken {bounds}{conflicts}.")
+            }
             None if self.lacks_crashes() => format!(
-                "No promise is broken in the runs without a crash that were searched. Safety alone is checked \
-                 {bounds}. {}",
+                "No promise is broken in the runs without a crash that were searched{conflicts}. \
+                 Safety alone is checked {bounds}. {}",
                 progress.unwrap_or_default().trim_end()
             ),
             None => format!(
-                "No promise is broken {bounds}. {}",
+                "No promise is broken {bounds}{conflicts}. {}",
                 progress.unwrap_or_default().trim_end()
             ),
         }
     }
 
+    /// A clause that warns if the bounds in the verdict leave out conflicts between requests. With a single request,
+    /// a promise such as agreement cannot fail, however many states are searched.
+    fn conflicts(&self) -> Option<String> {
+        const SAMPLED: &str = "conflicts between requests were only sampled";
+        if !self.has_clients {
+            return None;
+        }
+
+        let has_conflicts = |it: &&Coverage| it.bounds.requests >= 2;
+        let tried: Vec<&Coverage> = self.searches.iter().filter(has_conflicts).collect();
+        let complete = self.complete_searches();
+        let Some(at) = complete.iter().position(|it| has_conflicts(&it)) else {
+            return match tried.is_empty() {
+                false => Some(SAMPLED.to_owned()),
+                true if self.has_rising_bounds => {
+                    Some("no search has reached conflicts between requests".to_owned())
+                }
+                // The reader has asked for a single request.
+                true => None,
+            };
+        };
+        if at >= NAMED {
+            return Some(format!("{SAMPLED}, except with {}", self.in_words(complete[at])));
+        }
+
+        // Many conflicts begin only when a request is tried again.
+        let timed: Vec<_> = tried.iter().filter(|it| it.bounds.timeouts > 0).collect();
+        let is_sampled = !timed.is_empty() && !timed.iter().any(|it| it.is_complete());
+        is_sampled.then(|| format!("{SAMPLED} in runs with timeouts"))
+    }
+
     /// The widest bounds that were searched completely, as the end of a clause.
     pub(super) fn complete_bounds(&self) -> String {
-        let words = |it: &Coverage| {
-            let Bounds { requests, crashes, timeouts } = it.bounds;
-            let all = [(requests, "request"), (crashes, "crash"), (timeouts, "timeout")];
-            let bounds = up_to(&all[usize::from(!self.has_clients)..]);
-            match (it.end, it.pruned) {
-                (SearchEnd::Depth, _) => format!("{bounds} in up to {} steps", it.depth),
-                (_, 0) => bounds,
-                _ => format!("{bounds} outside the pruned states"),
-            }
-        };
+        let widest = self.complete_searches().into_iter().take(NAMED);
+        let named: Vec<String> = widest.map(|it| self.in_words(it)).collect();
+        match named.is_empty() {
+            true => "in a coarse search".to_owned(),
+            false => format!("in any run with {}", named.join(", or with ")),
+        }
+    }
+
+    /// The complete searches, from the widest bounds to the narrowest.
+    fn complete_searches(&self) -> Vec<&Coverage> {
         let mut all: Vec<&Coverage> = self.searches.iter().filter(|it| it.is_complete()).collect();
         let volume = |it: Bounds| {
             [it.requests, it.crashes, it.timeouts].map(|it| it as f64 + 1.0).iter().product::<f64>()
         };
         all.sort_by(|a, b| volume(b.bounds).total_cmp(&volume(a.bounds)));
-        let named: Vec<String> = all.into_iter().take(NAMED).map(words).collect();
-        match named.is_empty() {
-            true => "in a coarse search".to_owned(),
-            false => format!("in any run with {}", named.join(", or with ")),
+        all
+    }
+
+    /// The bounds of a complete search, with what else has limited it.
+    fn in_words(&self, search: &Coverage) -> String {
+        let Bounds { requests, crashes, timeouts } = search.bounds;
+        let all = [(requests, "request"), (crashes, "crash"), (timeouts, "timeout")];
+        let bounds = up_to(&all[usize::from(!self.has_clients)..]);
+        match (search.end, search.pruned) {
+            (SearchEnd::Depth, _) => format!("{bounds} in up to {} steps", search.depth),
+            (_, 0) => bounds,
+            _ => format!("{bounds} outside the pruned states"),
         }
     }
 }

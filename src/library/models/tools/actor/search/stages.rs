@@ -156,6 +156,7 @@ impl Stages {
         let chance = progress.as_ref().filter(|it| it.met.relies_on_chance).map(|_| CHANCE);
         let reached = progress.as_ref().and_then(|it| it.complete);
         let check = ModelCheck {
+            has_rising_bounds: self.bounds.is_none(),
             searches,
             has_progress_with_crash: reached.is_some_and(|(allowance, ..)| allowance.crashes > 0),
             remarks: vec![],

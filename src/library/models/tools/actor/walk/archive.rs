@@ -17,11 +17,13 @@ const RIVALS: usize = 8;
 pub(super) struct Place<'a> {
     pub world: World<'a>,
     pub phases: Vec<Phase>,
+    /// The number for the next call. It is higher than the number of every call that was made.
+    pub next_number: usize,
 }
 
 impl Place<'_> {
     pub fn copy(&self) -> Self {
-        Self { world: self.world.fork(), phases: self.phases.clone() }
+        Self { world: self.world.fork(), phases: self.phases.clone(), ..*self }
     }
 }
 

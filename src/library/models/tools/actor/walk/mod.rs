@@ -5,6 +5,7 @@
 //! that were met least often are continued most (Ecoffet and others, 2021), so each stage has to be found only once.
 
 mod archive;
+mod contention;
 mod crashes;
 mod phase;
 mod play;
@@ -129,7 +130,7 @@ impl<'a> Walks<'a> {
     /// A run of the model checker in which timers keep their meaning, if it then still breaks a promise.
     pub fn timed(&self, run: &Replay) -> Option<Replay> {
         let mut world = World::start(self.design, &run.steps, false);
-        run.steps.iter().filter(|step| !step.is_start()).for_each(|step| act(&mut world, step));
+        run.steps.iter().filter(|step| !step.is_start()).for_each(|step| _ = act(&mut world, step));
         world.breach.is_some().then(|| Replay::of(self.design, &world.steps))
     }
 
@@ -146,8 +147,7 @@ impl<'a> Walks<'a> {
             pillars_core::interrupt::tick();
             let rare = (random.uniform() >= growth.restarts)
                 .then(|| archive.rare(growth.choices, growth.aversion, random));
-            let mut place =
-                rare.flatten().unwrap_or_else(|| Place { world: self.start(), phases: vec![] });
+            let mut place = rare.flatten().unwrap_or_else(|| self.start());
             let (start, answered) = (place.world.number, place.world.ledger.answered);
             let (known, kept) =
                 (archive.signatures(), self.walk(&mut place, &mut archive, growth, random));
@@ -177,9 +177,9 @@ impl<'a> Walks<'a> {
         let habits = Habits::draw(self.design, self.crashes, growth, random);
         let (mut kept, mut last) = (vec![], None);
         for _ in 0..LENGTH {
-            let phase = habits.phase(&place.world, place.phases.last(), self.call, random);
+            let phase = habits.phase(place, self.call, random);
             let before = place.world.number;
-            play(&mut place.world, &phase);
+            play(place, &phase);
             if place.world.number == before {
                 continue;
             }
@@ -197,10 +197,10 @@ impl<'a> Walks<'a> {
     }
 
     /// The start. The history is checked once after each walk, which is cheaper than after each reply.
-    fn start(&self) -> World<'a> {
+    fn start(&self) -> Place<'a> {
         let mut world = World::start(self.design, &[], false);
         world.judges_history = false;
-        world
+        Place { world, phases: vec![], next_number: 0 }
     }
 
     fn fails(&self, world: &World) -> Result<bool, Undecided> {
@@ -213,9 +213,9 @@ impl<'a> Walks<'a> {
     fn replay(&self, phases: Vec<Phase>, progress: &(dyn Fn() + Sync)) -> Replay {
         let effort = if self.shortens { EFFORT } else { 0 };
         let played = |phases: &[Phase]| {
-            let mut world = self.start();
-            phases.iter().for_each(|phase| play(&mut world, phase));
-            world
+            let mut place = self.start();
+            phases.iter().for_each(|phase| play(&mut place, phase));
+            place.world
         };
         let fails = |world: &World| {
             progress();

@@ -5,6 +5,7 @@ use super::super::design::Design;
 use super::super::value::Value;
 use super::super::world::World;
 use super::Growth;
+use super::archive::Place;
 use crate::cluster::{log_uniform, shuffled};
 use crate::fuzz::FaultKind;
 use pillars_core::sim::Rng;
@@ -12,10 +13,13 @@ use pillars_core::sim::Rng;
 /// The most waves of one phase.
 pub(super) const WAVES: usize = 12;
 
+/// A call, with the number for which it was drawn.
+pub(super) type Numbered = (usize, Value);
+
 #[derive(Clone)]
 pub(super) enum Cause {
     /// The focus gets calls. If a node has only one client, the next nodes get the further ones.
-    Calls(Vec<Value>),
+    Calls(Vec<Numbered>),
     /// The timers of the focus fire, so many times.
     Timers(usize),
     /// The focus crashes, loses up to so many writes, and restarts if it may.
@@ -25,7 +29,7 @@ pub(super) enum Cause {
     /// An old message to the focus arrives, which this number chooses.
     Echo(usize),
     /// This node gets a call, and timers fire until the group has answered it. That shows what the group knows.
-    Serve(usize, Value),
+    Serve(usize, Numbered),
 }
 
 #[derive(Clone)]
@@ -37,13 +41,15 @@ pub(super) struct Phase {
     pub waves: usize,
     /// Whether the waves end as soon as a client is answered.
     pub ends_at_reply: bool,
+    /// Whether a message that misses its wave stays behind, even if a later wave reaches its receiver.
+    pub is_lockstep: bool,
     /// A node that crashes and restarts first, and whether the messages that were left behind then reach the group.
     pub victim: Option<usize>,
     pub flushes: bool,
     /// The seed of the order within a wave.
     pub seed: u64,
     /// The number of replies before the phase.
-    answered: usize,
+    pub answered: usize,
 }
 
 impl Phase {
@@ -80,7 +86,7 @@ pub(super) struct Habits {
     crashes: bool,
 }
 
-fn chance(probability: f64, random: &mut Rng) -> bool {
+pub(super) fn chance(probability: f64, random: &mut Rng) -> bool {
     random.uniform() < probability
 }
 
@@ -102,16 +108,16 @@ impl Habits {
         Self { weights, unrest: growth.unrest, suspicion: growth.suspicion, crashes }
     }
 
-    /// Draws the phase that follows `last`. `call` draws the call with a number.
+    /// Draws the phase that continues a walk. `call` draws the call with a number.
     pub fn phase(
         &self,
-        world: &World,
-        last: Option<&Phase>,
+        place: &Place,
         call: &dyn Fn(usize, &mut Rng) -> Option<Value>,
         random: &mut Rng,
     ) -> Phase {
+        let (world, last, made) = (&place.world, place.phases.last(), place.next_number);
         let (design, answered) = (world.design, world.ledger.answered);
-        let made = world.ledger.requests().count();
+        let call = |number: usize, random: &mut Rng| Some((number, call(number, random)?));
         // What a client has just been told must hold for every majority.
         let has_replied =
             last.is_some_and(|it| it.answered < answered && !matches!(it.cause, Cause::Serve(..)));
@@ -125,6 +131,7 @@ impl Habits {
             cause: Cause::Resume,
             waves: if !serves && chance(0.6, random) { random.below(5) } else { WAVES },
             ends_at_reply: chance(self.suspicion, random),
+            is_lockstep: false,
             victim: None,
             flushes: chance(self.unrest.powi(2), random),
             seed: random.bits(),

@@ -5,9 +5,9 @@
 
 use super::super::io::Timer;
 use super::super::step::{Action, Step};
-use super::super::value::Value;
 use super::super::world::World;
-use super::phase::{Cause, Phase};
+use super::archive::Place;
+use super::phase::{Cause, Numbered, Phase};
 use crate::cluster::shuffled;
 use crate::fuzz::FaultKind;
 use pillars_core::sim::Rng;
@@ -27,15 +27,17 @@ const URGES: usize = 4;
 
 struct Player<'w, 'a> {
     world: &'w mut World<'a>,
+    next_number: &'w mut usize,
     phase: &'w Phase,
     random: Rng,
     /// Only messages that were sent in this step or later arrive.
     since: usize,
 }
 
-pub(super) fn play(world: &mut World, phase: &Phase) {
+pub(super) fn play(place: &mut Place, phase: &Phase) {
+    let Place { world, next_number, .. } = place;
     let since = world.number + 1;
-    Player { world, phase, random: Rng::new(phase.seed, 0, ""), since }.whole();
+    Player { world, next_number, phase, random: Rng::new(phase.seed, 0, ""), since }.whole();
     // On FIFO links each message matters to those after it.
     if world.design.fuzzer.is_ordered() {
         world.letters.retain(|it| it.is_in_flight());
@@ -95,7 +97,7 @@ impl Player<'_, '_> {
             true => (0..steps.len()).collect(),
             false => shuffled(steps.len(), &mut self.random),
         };
-        order.into_iter().take(most).for_each(|at| act(self.world, &steps[at]));
+        order.into_iter().take(most).for_each(|at| _ = act(self.world, &steps[at]));
     }
 
     fn crash(&mut self, node: usize, loses: usize) {
@@ -119,21 +121,26 @@ impl Player<'_, '_> {
     }
 
     /// Gives a node a call. If it cannot take another, it times out instead, and so tries an earlier one again.
-    fn ask(&mut self, node: usize, call: &Value) {
+    fn ask(&mut self, node: usize, (number, call): &Numbered) {
         let (design, ledger) = (self.world.design, &self.world.ledger);
         let (client, request) = ledger.next_at(node, design.roles.serving());
         let is_busy = match design.policy.is_client(node) {
             true => client != node,
             false => ledger.waiting() >= WAITING,
         };
-        if is_busy {
+        // Once a run is shortened, it may have room for a call that was skipped, and whose number was drawn again.
+        if is_busy || number < self.next_number {
             return self.time_out(node);
         }
-        act(self.world, &Step::new(node, Action::Request { client, request, call: call.clone() }));
+
+        let step = Step::new(node, Action::Request { client, request, call: call.clone() });
+        if act(self.world, &step) {
+            *self.next_number = number + 1;
+        }
         self.flow();
     }
 
-    fn serve(&mut self, node: usize, call: &Value) {
+    fn serve(&mut self, node: usize, call: &Numbered) {
         let (focus, answered) = (self.phase.focus, self.world.ledger.answered);
         for urge in 0..URGES {
             let timeouts = if focus == node { 0 } else { 1 + usize::from(urge == 0) };
@@ -149,7 +156,7 @@ impl Player<'_, '_> {
     /// Lets the messages of the last cause reach the group, wave by wave, and leaves the rest behind.
     fn flow(&mut self) {
         let (Phase { groups, ends_at_reply, .. }, design) = (self.phase, self.world.design);
-        let (since, answered) = (self.since, self.world.ledger.answered);
+        let (mut since, answered) = (self.since, self.world.ledger.answered);
         let is_client = |node: usize| design.policy.is_client(node);
         let (mut last, mut left) = (self.phase.waves, MESSAGES);
         for wave in 0.. {
@@ -172,6 +179,7 @@ impl Player<'_, '_> {
             let letters = letters.filter(|it| it.sent_in >= since || is_ordered && !it.may_vanish);
             let steps: Vec<Step> = letters.take(left).map(Step::receiving).collect();
             let count = steps.len();
+            since = if self.phase.is_lockstep { self.world.number + 1 } else { since };
             self.deliver(steps, count);
             left -= count;
             if count == 0 || wave == last {
@@ -182,8 +190,8 @@ impl Player<'_, '_> {
     }
 }
 
-/// Takes a step of a node after its overdue timers.
-pub(super) fn act(world: &mut World, step: &Step) {
+/// Takes a step of a node after its overdue timers. Returns whether the step was possible.
+pub(super) fn act(world: &mut World, step: &Step) -> bool {
     let overdue = |world: &World| {
         let node = &world.nodes[step.node];
         let own = if let Action::Timer(timer) = &step.action {
@@ -196,7 +204,7 @@ pub(super) fn act(world: &mut World, step: &Step) {
         (first.latest() < now).then(|| firing(step.node, first))
     };
     while overdue(world).is_some_and(|timer| world.take(&timer)) {}
-    world.take(step);
+    world.take(step)
 }
 
 fn firing(node: usize, timer: &Timer) -> Step {
