@@ -10,6 +10,7 @@ mod histories;
 mod isolation;
 mod jepsen;
 mod litmus;
+mod maelstrom;
 mod mistakes;
 mod misuse;
 mod model_check;
