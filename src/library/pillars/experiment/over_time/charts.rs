@@ -119,15 +119,17 @@ impl OverTime {
 
         let mut chart = self.frame(title, "visible everywhere after (ms)");
         for (colour, group) in groups.iter().enumerate() {
+            // In a figure with one legend, a single group's curves must differ from those of its latency.
+            let colour = if groups.len() == 1 { 1 } else { colour };
             let intervals = group.intervals();
             let named = |name: &str| match group.name() {
                 group if group.is_empty() => name.to_owned(),
                 group => format!("{name}, {group}"),
             };
-            chart = curve(chart, &named("median"), &intervals, &|it| it.visible_median)
+            chart = curve(chart, &named("median delay"), &intervals, &|it| it.visible_median)
                 .looking((colour, SOLID));
             if groups.len() <= 2 {
-                chart = curve(chart, &named("slowest"), &intervals, &|it| it.visible_slowest)
+                chart = curve(chart, &named("longest delay"), &intervals, &|it| it.visible_slowest)
                     .looking((colour, DASHED));
             }
         }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 impl OverTime {
     /// A row for each interval, or for each kind of call and node in it. The columns are `time`, at which
-    /// the interval begins, `call` and `node` if they were asked for, and the fields of [`Summary`].
+    /// the interval begins, `call` and `node` if they were asked for, the fields of [`Summary`], and `answered`.
     /// `queue` and `utilization` are there only if the nodes have service times. The columns on visibility
     /// are there for registers, key-value stores, counters and sets. Of these, a live view's results have only `lag`.
     pub fn table(&self) -> Table {
@@ -49,6 +49,9 @@ impl OverTime {
             .counts("attempts", &counts(&|it| it.attempts));
         for (at, name) in self.outcome_names() {
             table = table.counts(name, &counts(&|it| it.outcomes()[at]));
+        }
+        if self.runs[0].judges_reads {
+            table = table.counts("answered", &counts(&|it| it.fresh + it.stale));
         }
         table = table
             .with("mean", numbers(|it| it.mean))
