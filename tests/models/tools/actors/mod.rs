@@ -2,6 +2,8 @@
 
 mod calls;
 mod classics;
+mod eventual;
+mod contention;
 mod failures;
 mod further_promises;
 mod goals;

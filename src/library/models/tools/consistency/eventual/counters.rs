@@ -80,7 +80,7 @@ impl FinalSums {
     /// An addition counts as unanswered if it was not acknowledged by the time `settled`.
     pub fn of(history: &CounterHistory, settled: f64) -> Self {
         let amounts = |is_acknowledged: bool| {
-            let all = history.operations().iter().filter(|it| !it.has_failed());
+            let all = history.before_final_reads(settled);
             all.filter(move |it| it.is_acknowledged_by(settled) == is_acknowledged)
                 .filter_map(amount)
         };

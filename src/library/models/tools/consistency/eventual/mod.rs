@@ -101,6 +101,12 @@ impl<Call, Reply> History<Call, Reply> {
         })
     }
 
+    /// The operations that began before the time `settled` and were not refused. The fuzzer makes a few more updates
+    /// after the final reads, perhaps in the same instant, and the reads owe nothing to those.
+    fn before_final_reads(&self, settled: f64) -> impl Iterator<Item = &Operation<Call, Reply>> {
+        self.operations().iter().filter(move |it| it.invoked < settled && !it.has_failed())
+    }
+
     /// The replies to the operations that began at the time `settled` or later, each with its index and its call.
     fn final_replies(&self, settled: f64) -> impl Iterator<Item = (usize, &Call, &Reply)> {
         let all = self.operations().iter().enumerate();

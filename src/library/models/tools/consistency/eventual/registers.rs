@@ -132,11 +132,11 @@ fn retention<C: RegisterAccess, R: Observation>(
     settled: f64,
 ) -> Retention {
     let mut possible = Possible::default();
-    history.operations().iter().for_each(|it| possible.note(it));
+    history.before_final_reads(settled).for_each(|it| possible.note(it));
 
     let mut last_updates: BTreeMap<u64, &Operation<C, R>> = BTreeMap::new();
     let mut latest_ends: BTreeMap<(u64, i64), f64> = BTreeMap::new();
-    for operation in history.operations().iter().filter(|it| !has_no_effect(it)) {
+    for operation in history.before_final_reads(settled).filter(|it| !has_no_effect(it)) {
         let Some((key, value)) = target(&operation.call) else { continue };
         let end = if operation.is_acknowledged_by(settled) {
             last_updates.insert(key, operation);

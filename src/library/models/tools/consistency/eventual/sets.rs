@@ -42,7 +42,7 @@ fn validity(history: &SetHistory) -> ReadValidity {
 /// updates of one client count as ordered. All others are concurrent, and the set may let either of two opposite updates win.
 pub(crate) fn required_members(history: &SetHistory, settled: f64) -> BTreeMap<i64, bool> {
     let mut updates: BTreeMap<i64, Vec<&Operation<SetCall, SetReply>>> = BTreeMap::new();
-    for operation in history.operations().iter().filter(|it| !it.has_failed()) {
+    for operation in history.before_final_reads(settled) {
         if let SetCall::Add(element) | SetCall::Remove(element) = operation.call {
             updates.entry(element).or_default().push(operation);
         }

@@ -35,7 +35,7 @@ fn random_history<S: Specification>(seed: u64, draw: Draw<S>) -> HistoryOf<S> {
         }
     }
     let (read, reply) = draw(random, true);
-    history.invoke(3, read, SETTLED).returns(3, reply, SETTLED + 1.0);
+    history.invoke(3, read, SETTLED).returns(3, reply, SETTLED);
     history
 }
 
@@ -99,6 +99,11 @@ fn compare<S: Specification<Call: Debug, Reply: Debug>>(
         let (read, before) = history.operations().split_last().unwrap();
         let is_lost = matches!(retention(&history, SETTLED), Retention::Lost(..));
         assert_eq!(is_lost, !is_kept(before, read), "{:#?}", history.operations());
+        // An update that follows the final read at once changes nothing.
+        let (mut longer, (call, reply)) =
+            (history.clone(), draw(&mut Rng::new(seed, 1, "last"), false));
+        longer.invoke(3, call, SETTLED).returns(3, reply, SETTLED);
+        assert_eq!(retention(&longer, SETTLED), retention(&history, SETTLED));
         *(if is_lost { &mut losing } else { &mut keeping }) += 1;
     }
     assert!(inventing.min(losing).min(keeping) > 30, "{inventing}, {losing}, {keeping}");
