@@ -324,7 +324,7 @@ impl ModelCheck {
         let has_conflicts = |it: &&Coverage| it.bounds.requests >= 2;
         let tried: Vec<&Coverage> = self.searches.iter().filter(has_conflicts).collect();
         let complete = self.complete_searches();
-        let Some(at) = complete.iter().position(|it| has_conflicts(&it)) else {
+        let Some(at) = complete.iter().position(has_conflicts) else {
             return match tried.is_empty() {
                 false => Some(SAMPLED.to_owned()),
                 true if self.has_rising_bounds => {
