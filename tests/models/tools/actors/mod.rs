@@ -2,8 +2,8 @@
 
 mod calls;
 mod classics;
-mod eventual;
 mod contention;
+mod eventual;
 mod failures;
 mod further_promises;
 mod goals;
