@@ -13,6 +13,9 @@ type OperationOf<S> = Operation<<S as Specification>::Call, <S as Specification>
 /// Draws a call and its reply, which is a read if the flag is set.
 type Draw<S> = fn(&mut Rng, bool) -> (<S as Specification>::Call, <S as Specification>::Reply);
 
+/// A condition on a state and on the order of calls that has led to it.
+type Wanted<'a, S> = dyn Fn(&<S as Specification>::State, &[&OperationOf<S>]) -> bool + 'a;
+
 const HISTORIES: u64 = 2_000;
 const SETTLED: f64 = 100.0;
 
@@ -44,7 +47,7 @@ fn some_order<'a, S: Specification>(
     object: &S,
     (state, order): (&S::State, &[&'a OperationOf<S>]),
     others: &[&'a OperationOf<S>],
-    wanted: &dyn Fn(&S::State, &[&OperationOf<S>]) -> bool,
+    wanted: &Wanted<S>,
 ) -> bool {
     wanted(state, order)
         || (0..others.len()).any(|at| {
