@@ -2,6 +2,8 @@
 
 mod calls;
 mod classics;
+mod contention;
+mod eventual;
 mod failures;
 mod further_promises;
 mod goals;
