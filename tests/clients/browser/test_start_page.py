@@ -23,6 +23,16 @@ KERNEL = {"name": "pillars", "display_name": "Rust (Pillars)", "language": "rust
 FOLDED = {"tags": ["hide-input"], "jupyter": {"source_hidden": True}}
 
 
+def stop(server: subprocess.Popen[bytes]) -> None:
+    """If Jupyter is stopped while a thread reads a file for it, it shuts down but then waits for that thread for ever."""
+    server.terminate()
+    try:
+        server.wait(15)
+    except subprocess.TimeoutExpired:
+        server.kill()
+        server.wait()
+
+
 class Student(Lab):
     """Each test starts `pillars lab` by itself, in a folder of its own."""
 
@@ -47,8 +57,7 @@ class Student(Lab):
         with (self.folder / "log").open("w") as log:
             command = [env["PILLARS_PROGRAM"], "lab", "--no-browser", "--port=0", *words]
             self.server = subprocess.Popen(command, env=env, stdout=log, stderr=log)
-        self.addCleanup(self.server.wait)
-        self.addCleanup(self.server.terminate)
+        self.addCleanup(stop, self.server)
         self.address, self.token = self.address_of(self.server)
 
         self.context = self.browser.new_context(viewport={"width": 1366, "height": 768}, reduced_motion="reduce")
@@ -61,8 +70,7 @@ class Student(Lab):
 
     def restart(self, *words: str | Path) -> None:
         self.context.close()
-        self.server.terminate()
-        self.server.wait()
+        stop(self.server)
         self.start(*words)
 
     def lecture(self, name: str, title: str, *cells: Any) -> None:
