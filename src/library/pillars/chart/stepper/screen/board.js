@@ -148,6 +148,17 @@ class Board {
 }
 
 /**
+ * What the reader can do with a recorded run that has no steps. Usually it is a board on which nobody has moved yet.
+ * @param {HTMLElement} host
+ */
+function adviceWithoutSteps(host) {
+  // The book plays such a board without a kernel.
+  if (host.closest("[data-board]")) return "Click on a node to open the board, and then make your moves.";
+  if (host.closest(".pillars-play-record")) return "To play this board, run its cell in JupyterLab. Then click on a node to make a move.";
+  return "This run has no steps.";
+}
+
+/**
  * Starts a picture. One without a film is a board.
  * @param {Film | null} film
  * @param {Controls} controls
@@ -155,6 +166,11 @@ class Board {
  */
 export function begin(film, controls, host) {
   const widgets = host.closest(".pillars-play-board");
-  if (film) controls.show(new RunScene(film, controls), film.opensAt);
-  else if (widgets) new Board(controls, widgets);
+  if (film) {
+    const scene = new RunScene(film, controls);
+    if (scene.last === 0) scene.advice = adviceWithoutSteps(host);
+    controls.show(scene, film.opensAt);
+  } else if (widgets) {
+    new Board(controls, widgets);
+  }
 }

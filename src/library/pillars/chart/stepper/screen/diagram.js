@@ -14,6 +14,8 @@ export class Diagram {
   gap = 0;
   /** @type {number[]} the middle of each row */
   rows = [];
+  /** @type {number[]} the upper edge of each row */
+  edges = [];
 
   /**
    * @param {import("./film.js").Run} run
@@ -63,8 +65,8 @@ export class Diagram {
       this.arrange(isFolded);
       this.drawRows(step, isFolded);
     }
-    const now = between(this.rows[Math.floor(position)], this.rows[step], position % 1);
-    this.sheet.style.translate = `0 ${-this.top(now)}px`;
+    const top = between(this.top(Math.floor(position)), this.top(step), position % 1);
+    this.sheet.style.translate = `0 ${-top}px`;
   }
 
   /** @param {boolean} isFolded */
@@ -75,16 +77,18 @@ export class Diagram {
     let y = 0;
     this.rows = steps.map((step, at) => {
       const height = at === 0 ? 14 : isFolded && !step.isCause ? Math.min(folded, FOLDED) : ROW;
+      this.edges[at] = y;
       return (y += height) - height / 2;
     });
   }
 
   /**
-   * The height at which the window begins, if it follows this one.
-   * @param {number} now
+   * The height at which the window begins, if it follows this step. It begins at the edge of a row, so that it cuts no words in half.
+   * @param {number} step
    */
-  top(now) {
-    return clamp(now - 0.6 * this.height, 0, Math.max(0, this.rows[this.run.last] + ROW / 2 - this.height));
+  top(step) {
+    const wanted = Math.min(this.rows[step] - 0.6 * this.height, this.rows[this.run.last] + ROW / 2 - this.height);
+    return this.edges.find((edge, at) => edge >= wanted || at === step) ?? 0;
   }
 
   /**
@@ -93,7 +97,7 @@ export class Diagram {
    */
   drawRows(now, isFolded) {
     const { steps, flights, lanes } = this.run.film;
-    const top = this.top(this.rows[now]);
+    const top = this.top(now);
     const shown = [...steps.keys()].filter((at) => Math.abs(this.rows[at] - top - this.height / 2) < this.height / 2 + 2 * ROW);
     const [first, last] = [shown[0], shown[shown.length - 1]];
     /** @param {number} at */
@@ -110,9 +114,13 @@ export class Diagram {
       // A lost message ends half a lane short of its receiver, so that its cross lies on no other node.
       const part = end === undefined ? 14 / length : isLost ? 1 - 0.5 / Math.max(1, Math.abs(to - from)) : 1 - 4 / length;
       const tip = start.map((value, axis) => between(value, whole[axis], part));
-      const d = arrow(start, tip, end === undefined ? "none" : isLost ? "cross" : "head");
+      // The cross is in the row that tells of the loss. This also keeps the messages of a broadcast off each other's lines.
+      if (isLost && end !== undefined) tip[1] = whole[1];
       const isDim = this.run.hasCauses ? isFaint(end ?? sent) || end === undefined : sent > now;
-      lines.append(svg("path", { d, stroke: this.run.ink(kind), class: isDim ? "flight faint" : "flight", "data-now": end === now }));
+      const look = { stroke: this.run.ink(kind), class: isDim ? "flight faint" : "flight", "data-now": end === now };
+      const d = arrow(start, tip, end === undefined || isLost ? "none" : "head");
+      lines.append(svg("path", { d, ...look, "stroke-dasharray": isLost && "2 4" }));
+      if (isLost && end !== undefined) lines.append(svg("path", { d: arrow(tip, tip, "cross"), ...look }));
     }
     for (const at of shown) {
       const look = { r: isFaint(at) ? 2 : 3.5, class: steps[at].isAlarm ? "dot alarm" : isFaint(at) ? "dot faint" : "dot" };

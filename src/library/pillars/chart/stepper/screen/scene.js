@@ -18,6 +18,8 @@ const [CONTROLS, TITLE] = [78, 27];
 
 export class RunScene {
   step = -1;
+  // What the reader can do at the start of a recorded run.
+  advice = "Press play, or step on. A click on a node or a message shows all of it.";
 
   /**
    * @param {import("./film.js").Film & {showsFields?: boolean}} film
@@ -78,7 +80,7 @@ export class RunScene {
   sentence(step) {
     if (step > 0) return this.film.steps[step].sentence ?? "";
     const start = this.film.steps[0].time > 0 ? "The nodes as the earlier part of the run has left them." : "The start.";
-    return this.moves ? start : `${start} Press play, or step on. A click on a node or a message shows all of it.`;
+    return this.moves ? start : `${start} ${this.advice}`;
   }
 
   /** @param {number} width */

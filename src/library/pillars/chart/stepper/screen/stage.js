@@ -50,10 +50,7 @@ export class Stage {
     this.highlights = new Highlights(run);
     const lines = svg("svg", { class: "lines", "aria-hidden": true }, this.ground, this.highlights.frames, this.links, this.trails);
     this.element = html("div", { class: "stage" }, lines, ...this.cards.map((card) => card.element));
-    const length = (/** @type {Flight} */ { from, to }, /** @type {number} */ step) => {
-      const { boxes } = this.seatingAt(step);
-      return link(boxes[from], boxes[to]).length;
-    };
+    const length = (/** @type {Flight} */ flight, /** @type {number} */ step) => this.route(flight, this.seatingAt(step).boxes).length;
     this.traffic = new Traffic(run, length, isBoard);
   }
 
@@ -63,14 +60,28 @@ export class Stage {
   }
 
   /**
+   * The straight line of a message. A call begins above the middle of its client, and an answer ends there, because a line
+   * to the side of the card would cross the client next to it.
+   * @param {Flight} flight
+   * @param {Box[]} boxes
+   */
+  route({ from, to }, boxes) {
+    const { nodes } = this.run.film;
+    /** @type {(client: Box, aside: number) => Box} */
+    const above = ({ x, y }, aside) => ({ x: x + aside, y: y - CLIENT / 2 - 8, width: 0, height: 0 });
+    if (from >= nodes) return link(above(boxes[from], -10), boxes[to], 0);
+    return to >= nodes ? link(boxes[from], above(boxes[to], 10), 0) : link(boxes[from], boxes[to]);
+  }
+
+  /**
    * The line of a message. If it crosses a partition, the middle of its way is at the first rift.
    * @param {Flight} flight
    */
-  link({ from, to }) {
-    const line = link(this.boxes[from], this.boxes[to]);
+  link(flight) {
+    const line = this.route(flight, this.boxes);
     const [[start], [end]] = [line.at(0), line.at(1)];
     const crossings = rifts(this.seating).map((x) => (x - start) / (end - start));
-    const isBetweenNodes = Math.max(from, to) < this.run.film.nodes;
+    const isBetweenNodes = Math.max(flight.from, flight.to) < this.run.film.nodes;
     const rift = Math.min(...crossings.filter((part) => isBetweenNodes && part > 0 && part < 1));
     if (rift === Infinity) return line;
     return { ...line, at: (/** @type {number} */ part) => line.at(part < 0.5 ? 2 * part * rift : between(rift, 1, 2 * part - 1)) };
@@ -181,7 +192,9 @@ export class Stage {
     }
     const hasEnded = position - step + 1 >= TURN;
     const placed = [...places].map(([flight, place]) => this.drawFlight(flight, place, step, hasEnded));
-    const taken = [...this.boxes, ...placed.map(({ x, y }) => ({ x, y, width: 12, height: 12 }))];
+    // No label may hide a message, or the arrowhead of one that arrives.
+    const points = placed.flatMap(({ x, y, tip, rank }) => (rank === 0 ? [[x, y], tip] : [[x, y]]));
+    const taken = [...this.boxes, ...points.map(([x, y]) => ({ x, y, width: 12, height: 12 }))];
     /** @type {(string | null)[]} */
     const written = [];
     for (const { token, x, y, rank } of placed.sort((one, other) => one.rank - other.rank)) {
@@ -239,7 +252,7 @@ export class Stage {
     token.element.style.translate = `${x}px ${y}px`;
     const tip = line.at(Math.min(1, place + (fate === "lost" ? 0 : 17 / line.length)));
     set(token.trail, { "data-fate": fate, d: arrow(line.at(0), tip, fate === "lost" ? "none" : "head") });
-    return { token, x, y, rank };
+    return { token, x, y, tip, rank };
   }
 
   /** @param {Flight} flight */

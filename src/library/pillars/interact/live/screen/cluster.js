@@ -11,6 +11,9 @@ import { frameAt, written } from "./film.js";
 const [FULL, CROSSING] = [40, 9];
 // The room above and below the cards, in pixels.
 const [OVER, UNDER] = [11, 6];
+// A node whose copy is up to date can still fail its clients. Its card says so in these words.
+/** @type {Record<string, string | undefined>} */
+const DESPITE_COPY = { "times out": "but calls time out", refuses: "but refuses calls" };
 
 /**
  * The parts of a label. A comma within brackets does not end a part.
@@ -131,7 +134,8 @@ export class ClusterStage {
       // The stale reads of a copy that has just caught up are over.
       const isQuiet = ["answers", heading, copy === "up to date" && "stale reads"].includes(service[node]);
       const trouble = isQuiet ? "" : service[node];
-      const detail = copy ? trouble || first : [rest[0], trouble].filter(Boolean).join(", ");
+      const contrast = copy === "up to date" && DESPITE_COPY[trouble];
+      const detail = copy ? contrast || trouble || first : [rest[0], trouble].filter(Boolean).join(", ");
       const fact = condition === "down" ? first : condition ? heading : detail;
 
       const role = this.roles.includes(heading) ? this.roles.indexOf(heading) + 1 : undefined;

@@ -95,6 +95,27 @@ export function told(film, line) {
 }
 
 /**
+ * What an intervention does to the nodes, in plain words. A change of the load or of the servers needs none.
+ * @param {Film} film
+ * @param {string} line
+ */
+export function explained(film, line) {
+  const [action, factor] = parsed(line)[1].split(" by ");
+  const [verb, ...nodes] = action.split(" ");
+  const names = new Intl.ListFormat("en").format(nodes.map((node) => film.lanes[0].nodes[Number(node)] ?? node));
+  const [is, s] = nodes.length === 1 ? ["is", "s"] : ["are", ""];
+  /** @type {Record<string, string | undefined>} */
+  const effects = {
+    crash: `${names} ${is} down`,
+    slow: `${names} take${s} ${factor} times as long`,
+    cut: `${names} ${is} cut off from the rest`,
+    deafen: `${names} receive${s} nothing from the rest`,
+    heal: nodes.length ? `the faults of ${names} end` : "all faults end",
+  };
+  return effects[verb];
+}
+
+/**
  * Turns the counts of each frame into a rate over the window that ends with it.
  * @param {Film} film
  * @param {number[]} counts

@@ -42,13 +42,17 @@ function roundUp(value, digits) {
 }
 
 export class Plot {
+  width = 0;
+  // The height of the curves alone.
+  height = 0;
+  isFirst = false;
+  hasTimes = false;
+
   /**
    * @param {string} title
    * @param {Curve[]} curves the areas are stacked, in this order
-   * @param {number} height
    */
-  constructor(title, curves, height) {
-    this.height = height;
+  constructor(title, curves) {
     /** @type {(number | null)[]} */
     let floor = [];
     this.curves = curves.map((curve) => {
@@ -57,7 +61,20 @@ export class Plot {
     });
     const keys = curves.filter((it) => it.name).map(legendKey);
     this.drawing = svg("svg", { role: "img", "aria-label": `${title}, over time` });
-    this.element = html("div", { class: "plot" }, html("div", { class: "keys" }, html("b", {}, title), ...keys), this.drawing);
+    this.keys = html("div", { class: "keys" }, html("b", {}, title), ...keys);
+    this.element = html("div", { class: "plot" }, this.keys, this.drawing);
+  }
+
+  /**
+   * Returns the height that the plot needs besides that of its curves.
+   * @param {number} width
+   * @param {boolean} isFirst the first plot names the faults
+   * @param {boolean} hasTimes whether its time axis has labels
+   */
+  layout(width, isFirst, hasTimes) {
+    [this.width, this.isFirst, this.hasTimes] = [width, isFirst, hasTimes];
+    this.element.style.width = `${width}px`;
+    return this.keys.offsetHeight + (isFirst ? ABOVE : 5) + (hasTimes ? BELOW : 5);
   }
 
   /** @param {number} step */
@@ -68,9 +85,10 @@ export class Plot {
   /**
    * @param {import("./film.js").Film} film
    * @param {import("./film.js").Lane} lane
-   * @param {{step: number, width: number, highest: number, isFirst: boolean, isLast: boolean}} view
+   * @param {{step: number, highest: number}} view
    */
-  draw(film, lane, { step, width, highest, isFirst, isLast }) {
+  draw(film, lane, { step, highest }) {
+    const { width, isFirst, hasTimes } = this;
     const [top, end, above] = [roundUp(highest, [1, 1.5, 2, 3, 4, 6, 8]), film.last * film.frame, isFirst ? ABOVE : 5];
     const x = (/** @type {number} */ time) => BESIDE + ((width - BESIDE - 18) * time) / end;
     const y = (/** @type {number} */ value) => above + this.height * (1 - value / top);
@@ -86,7 +104,7 @@ export class Plot {
       parts.push(svg("path", { class: "link", d: `M${x(0)} ${y(value)}H${x(end)}` }));
       parts.push(svg("text", { x: BESIDE - 5, y: y(value), "text-anchor": "end" }, written(value)));
     }
-    for (let time = 0; isLast && time <= end; time += roundUp((80 * end) / width, [1, 2, 5])) {
+    for (let time = 0; hasTimes && time <= end; time += roundUp((70 * end) / width, [1, 2, 5])) {
       parts.push(svg("text", { x: x(time), y: y(0) + 10, "text-anchor": "middle" }, clock(film, time)));
     }
 
@@ -99,6 +117,6 @@ export class Plot {
       });
       parts.push(svg("path", { d: points.join("") + (isArea ? `V${y(0)}H${x(0)}Z` : ""), ...paint(curve) }));
     }
-    set(this.drawing, { width, height: y(0) + (isLast ? BELOW : 5) }).replaceChildren(...parts);
+    set(this.drawing, { width, height: y(0) + (hasTimes ? BELOW : 5) }).replaceChildren(...parts);
   }
 }

@@ -3,7 +3,7 @@ import { NARROW } from "../../../display/motion/controls.js";
 import { clamp, html, set } from "../../../display/motion/elements.js";
 import { hue } from "../../../chart/stepper/screen/colours.js";
 import { ClusterStage } from "./cluster.js";
-import { clock, isQueue, rates, sum, timeAt, told, written } from "./film.js";
+import { clock, explained, isQueue, rates, sum, timeAt, told, written } from "./film.js";
 import { Plot } from "./plot.js";
 import { QueueStage } from "./queue.js";
 
@@ -12,9 +12,10 @@ import { QueueStage } from "./queue.js";
 
 // The distance between two designs, in pixels.
 const LANES_APART = 24;
-// The heights of the first chart and of each further one, by the number of charts. Together they fit on a laptop's screen.
-/** @type {Record<number, number[]>} */
-const HEIGHTS = { 2: [96, 44], 3: [66, 30], 4: [44, 18], 5: [32, 12] };
+// The height of all charts together, with which a view fits on a laptop's screen. The stage of a queue is low, and leaves more room.
+const [CLUSTER_CHARTS, QUEUE_CHARTS] = [220, 280];
+// The least width of a chart that stands beside another, and how much higher the first chart is than the others.
+const [NARROWEST_CHART, FIRST_CHART] = [200, 1.4];
 
 /**
  * @param {Film} film
@@ -34,16 +35,25 @@ function plotsOf(film, lane) {
 
   /** @type {[string, import("./plot.js").Curve[]][]} */
   const charts = [[titles[0], isQueue(film) ? [...outcomes, { ...attempts, name: "arrivals" }] : outcomes]];
-  // On the same scale, a storm of retries would flatten the outcomes.
-  if (!isQueue(film) && film.lanes.some((it) => it.hasRetries)) charts.push(["Attempts a second", [attempts]]);
   charts.push([titles[1], latencies]);
-  if (film.lanes.some((it) => it.frames[0]?.present.length)) charts.push([titles[2], [jobs]]);
   const lag = { name: "", colour: "currentColor", values: lane.lag };
   if (film.lanes.some((it) => it.lag.some(Boolean))) charts.push(["Oldest update not yet visible (ms)", [lag]]);
+  // On the same scale, a storm of retries would flatten the outcomes.
+  if (!isQueue(film) && film.lanes.some((it) => it.hasRetries)) charts.push(["Attempts a second", [attempts]]);
+  if (film.lanes.some((it) => it.frames[0]?.present.length)) charts.push([titles[2], [jobs]]);
+  return charts.map(([title, curves]) => new Plot(title, curves));
+}
 
-  // The stage of a queue is low, and leaves more room.
-  const [first, further] = HEIGHTS[isQueue(film) ? 2 : charts.length];
-  return charts.map(([title, curves], at) => new Plot(title, curves, at ? further : first));
+/**
+ * The numbers of the charts in each row. The first chart has a row of its own, and the others fill the rows from below.
+ * @param {number} count
+ * @param {number} abreast the most charts in a row
+ */
+function rowsOf(count, abreast) {
+  const further = [...Array(count).keys()].slice(1);
+  const rows = [];
+  while (further.length) rows.unshift(further.splice(-abreast));
+  return [[0], ...rows];
 }
 
 export class LiveScene {
@@ -63,7 +73,7 @@ export class LiveScene {
       const stage = isQueue(film) ? new QueueStage(lane) : new ClusterStage(lane, film.frame, reader && ((node) => reader.choose(node)));
       const [plots, verdict, tally] = [plotsOf(film, lane), html("div", { class: "verdict" }), html("div", { class: "note tally" })];
       const head = html("div", {}, html("div", { class: "title" }, lane.name), verdict);
-      const parts = [head, stage.element, ...plots.map((plot) => plot.element), tally];
+      const parts = [head, stage.element, html("div", { class: "plots" }, ...plots.map((plot) => plot.element)), tally];
       const element = html("div", { class: "design", role: "group", "aria-label": lane.name, style: `grid-row:span ${parts.length}` }, ...parts);
       return { lane, stage, plots, verdict, tally, element };
     });
@@ -86,7 +96,11 @@ export class LiveScene {
   /** @param {number} step */
   sentence(step) {
     if (!this.reader) {
-      return `A recorded run.${this.film.script.map((line) => ` At ${told(this.film, line)}.`).join("")}`;
+      const sentences = this.film.script.map((line) => {
+        const effect = explained(this.film, line);
+        return ` At ${told(this.film, line)}${effect ? ` (${effect})` : ""}.`;
+      });
+      return `A recorded run.${sentences.join("")}`;
     }
     if (step === this.last) return "The run has ended. Go back to any moment to change it.";
     return isQueue(this.film) ? "Change the load or the servers at any moment." : "Choose nodes in the picture, then what happens to them.";
@@ -98,12 +112,32 @@ export class LiveScene {
     this.width = (width - LANES_APART * (columns - 1)) / columns;
     this.columns.style.gridTemplateColumns = `repeat(${columns}, minmax(0, 1fr))`;
     this.lanes.forEach(({ stage }) => stage.layout(this.width));
+    this.layoutPlots(width < NARROW);
     this.step = -1;
+  }
+
+  /**
+   * The small charts of a cluster stand side by side, and the rows share the height that their words leave.
+   * @param {boolean} isNarrow on a narrow screen the reader scrolls anyway, so the charts may be higher
+   */
+  layoutPlots(isNarrow) {
+    const abreast = isQueue(this.film) ? 1 : Math.max(1, Math.floor(this.width / NARROWEST_CHART));
+    const rows = rowsOf(this.lanes[0].plots.length, abreast);
+
+    // A row shares the time axis of the row below it, if their charts have the same width.
+    const margins = rows.map((row, at) => {
+      const [width, hasTimes] = [Math.floor(this.width / row.length), rows[at + 1]?.length !== row.length];
+      return Math.max(...this.lanes.flatMap(({ plots }) => row.map((chart) => plots[chart].layout(width, at === 0, hasTimes))));
+    });
+
+    const room = (isQueue(this.film) ? QUEUE_CHARTS : CLUSTER_CHARTS) - sum(margins);
+    const height = Math.max(isNarrow ? 36 : 14, room / (rows.length - 1 + FIRST_CHART));
+    for (const { plots } of this.lanes) plots.forEach((plot, at) => (plot.height = Math.floor(at ? height : FIRST_CHART * height)));
   }
 
   /** @param {number} position */
   draw(position) {
-    const [step, { film, width }] = [Math.floor(position), this];
+    const [step, { film }] = [Math.floor(position), this];
     this.lanes.forEach(({ stage }) => stage.draw(position, this.reader?.chosen ?? new Set()));
     if (step === this.step) return;
     this.step = step;
@@ -116,7 +150,7 @@ export class LiveScene {
       tally.textContent = `So far: ${counts.join(", ")}`;
       plots.forEach((plot, at) => {
         const highest = Math.max(...this.lanes.map((other) => other.plots[at].highest(step)));
-        plot.draw(film, lane, { step, width, highest, isFirst: at === 0, isLast: at === plots.length - 1 });
+        plot.draw(film, lane, { step, highest });
       });
     }
   }
