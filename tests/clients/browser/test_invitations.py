@@ -106,7 +106,7 @@ class Invitations(Lab):
         expect(board).to_contain_text("is reached.")
 
         code, result = self.cell("coordinator"), self.cell("stale-map").locator("figure img")
-        broken = re.compile("%, possible for W = 5")
+        broken = re.compile("% seen, can be stale for W = 5")
         expect(self.cell("stale-result").locator("p", has_text="all columns are equal")).to_be_hidden()
         self.press("stale-result", "Apply")
         expect(result).to_have_attribute("alt", broken)
