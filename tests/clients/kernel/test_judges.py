@@ -33,6 +33,11 @@ MISTAKES = {
         ("=> cx.reply(id, reply),", "=> if cx.node() != 2 { cx.reply(id, reply) },", "at node 2 gets no answer"),
         ("cx.send(0, Memo::Call(id, call));", "cx.send(1, Memo::Call(id, call));", "while it is cut off"),
     ],
+    ("06b-answering-at-once", "answer-gates"): [
+        ("cx.reply(id, SetReply::Changed);", "", "does not respond at once"),
+        ("self.cancelled.extend(tickets)", "self.cancelled = tickets", "no acknowledged update is lost"),
+        ("Elements(self.cancelled.clone())", "Elements((0..2000).collect())", "no message can have told it"),
+    ],
 }
 
 
