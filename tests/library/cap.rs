@@ -72,7 +72,7 @@ fn every_protocol_keeps_its_promises() {
     let sloppy = |_: usize| Dynamo::new(3, 2, 2).sloppy();
     both("sloppy", sloppy, &[ANY, ALL, ALL, ANY, ANY, ALL], &[FEW, MOST, MOST, ANY, ANY, ALL]);
     // What merges loses nothing, cut or not; and is not linearizable, cut or not.
-    let merging = [FEW, ALL, ALL, NONE, NONE, ALL];
+    let merging = [FEW, ALL, ALL, 0.01..=0.7, NONE, ALL];
     both("counter", PnCounter::new, &merging, &merging);
     both("set", OrSet::new, &merging, &merging);
     let merging = [FEW, ALL, ALL, 0.01..=0.4, NONE, ALL];

@@ -102,12 +102,6 @@ pub(crate) fn deliver(told: protocol::Comm) {
     let (comm, message) = (Comm { id }, CommMessage { data, buffers, elsewhere });
     let is_open = || OPEN.with_borrow(|open| open.contains_key(&comm.id));
     match step {
-        #[cfg(unix)]
-        Step::Open { target } if target == crate::interact::kept::TARGET => {
-            crate::interact::kept::receive(&message.data);
-            // This one message says everything, so the comm does not stay open.
-            cell::refuse_comm();
-        }
         Step::Open { target } => {
             let opener = TARGETS.with_borrow_mut(|targets| targets.get_mut(&target)?.take());
             let Some(mut opener) = opener else { return cell::refuse_comm() };

@@ -4,6 +4,7 @@
 
 use crate::chart::drawing;
 use crate::experiment::parts;
+use crate::interact::kept;
 use crate::{
     allocator, builds, calls, cell, comm, display, effects, hash_keys, requests, surroundings,
     waits,
@@ -94,7 +95,14 @@ fn run(Request { run, job }: Request) -> Result<(), String> {
             display::begin_run(run, false);
             // The effect of a message also depends on all earlier messages, so it has no origin hash.
             parts::begin_cell("");
-            comm::deliver(message);
+            if matches!(&message.step, pillars_ipc::Step::Open { target } if target == kept::TARGET)
+            {
+                kept::receive(&message.data);
+                // This one message says everything, so the comm does not stay open.
+                cell::refuse_comm();
+            } else {
+                comm::deliver(message);
+            }
             return Ok(());
         }
     };

@@ -3,7 +3,7 @@
 
 use super::outcome::{Asked, Outcome};
 use super::property::Broken;
-use super::visibility::Spread;
+use super::spread::Spread;
 use crate::consistency::{ConsistencyChecker, End, Operation, Specification, Verdict};
 use std::collections::BTreeMap;
 

@@ -2,10 +2,9 @@
 
 use super::kinds::kind_of;
 use super::outcome::{Asked, Course, Outcome};
-use super::property::Broken;
+use super::property::{Broken, NO_INVENTION};
 use super::workload::Workload;
 use crate::consistency::{End, History};
-use crate::fuzz::Consistency;
 use pillars_core::traffic::{Attempt, Fate, Traffic};
 use std::collections::BTreeMap;
 use std::fmt::{Display, Write as _};
@@ -72,7 +71,7 @@ impl<O: Workload> Outcome<O> {
     #[inline(never)]
     pub fn traffic(&self) -> Traffic {
         // A run goes on after a read has invented a value.
-        let ends_run = |it: &&Broken| it.property != Consistency::Eventual.safety_name();
+        let ends_run = |it: &&Broken| it.property != NO_INVENTION;
         let broken =
             self.broken.as_ref().filter(ends_run).map(|it| (it.at, it.property.to_owned()));
         Traffic { broken, ..simulated(observed::<O>(&self.history), &self.asked, &self.course.0) }

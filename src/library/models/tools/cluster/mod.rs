@@ -56,6 +56,7 @@ mod setting;
 mod simpler;
 mod simulate;
 mod spacetime;
+mod spread;
 mod striking;
 mod swarm;
 mod tested;
@@ -81,9 +82,9 @@ pub use scenario::Scenario;
 pub use schedule::Schedule;
 pub use setting::Setting;
 pub use spacetime::{Arrow, During, LocalEvent, SpaceTime};
-#[doc(hidden)]
-pub use visibility::{Spread, Visibility};
 pub use workload::Workload;
+#[doc(hidden)]
+pub use {spread::Spread, visibility::Visibility};
 
 pub(crate) use adapter::Replicated;
 #[doc(hidden)]
@@ -101,7 +102,7 @@ pub(crate) use nodes::{Input, Nodes, SYNC, Turn};
 pub(crate) use pace::{Pace, Timers};
 #[doc(hidden)]
 pub use property::note_place_of_panic;
-pub(crate) use property::{FLOODS, PANICS, RETURNS, caught};
+pub(crate) use property::{FLOODS, NO_INVENTION, PANICS, RETURNS, caught};
 pub(crate) use protocol::Protocol;
 #[doc(hidden)]
 pub use registers::unordered;

@@ -5,6 +5,9 @@ use pillars_core::watchdog::ENDLESS;
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
+/// The promise of eventual consistency that a run can break before it has ended.
+pub(crate) const NO_INVENTION: &str = "no read invents a value";
+
 /// The properties that every protocol must have.
 pub(crate) const PANICS: &str = "the program does not panic";
 pub(crate) const RETURNS: &str = "every handler returns";

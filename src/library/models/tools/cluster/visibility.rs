@@ -6,6 +6,7 @@
 
 use super::misses::Misses;
 use super::outcome::Outcome;
+use super::spread::Spread;
 use super::workload::Workload;
 use crate::consistency::History;
 use pillars_core::doubt::{Cause, Doubt};
@@ -21,20 +22,6 @@ pub struct Visibility {
     /// The index of each answered read, and the age of the oldest update that it missed, which is 0 if it missed
     /// none. Unlike the delay of an update, this age is known as soon as the read ends.
     pub lags: Vec<(usize, f64)>,
-}
-
-/// How one acknowledged update has spread.
-#[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
-pub struct Spread {
-    /// Its index in the history.
-    pub operation: usize,
-    /// The time until it was visible at every node. It is infinite unless every node has answered a read since.
-    pub delay: f64,
-    /// The mean time between two reads of its key at one node, while the clients ran.
-    pub read_interval: f64,
-    /// Whether the nodes had, on average, fewer than two such reads each.
-    is_rarely_read: bool,
 }
 
 impl Visibility {

@@ -1,7 +1,7 @@
 //! The reads and writes of a history of registers, and which write each read returned.
 
+use super::calls::{KeyValueCall, RegisterCall, RegisterReply};
 use super::history::{EventKind, History};
-use super::objects::{KeyValueCall, RegisterCall, RegisterReply};
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
 

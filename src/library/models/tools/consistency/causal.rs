@@ -7,9 +7,9 @@
 //! a write; the check does not test that nothing comes between the two.
 
 use super::accesses::{Access, Accesses, AmbiguousRead, RegisterAccess, Source};
+use super::calls::RegisterReply;
 use super::graph::Graph;
 use super::history::History;
-use super::objects::RegisterReply;
 use std::collections::BTreeMap;
 
 /// The variants of causal consistency. `Memory` and `Convergence` are each stronger than

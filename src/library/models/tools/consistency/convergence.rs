@@ -2,8 +2,8 @@
 //! value.
 
 use super::accesses::RegisterAccess;
+use super::calls::{RegisterCall, RegisterReply};
 use super::history::History;
-use super::objects::{RegisterCall, RegisterReply};
 use std::collections::BTreeMap;
 
 /// Whether all reads after some time returned the same values. Operations are given by their index

@@ -3,7 +3,6 @@
 use super::edn::{Edn, Reader, Wrong};
 use super::history::{End, History};
 use super::history_error::HistoryError;
-use super::jepsen_calls::advice;
 use super::jepsen_log::{Lines, LogEvent};
 use pillars_core::number::grouped;
 use std::collections::BTreeMap;
@@ -25,6 +24,12 @@ pub trait JepsenCall: Sized + PartialEq + Display {
 
     /// The operation with this `:f` and `:value`, or `None` if it is unknown.
     fn call(function: &str, value: &Edn) -> Option<Self>;
+
+    /// Names the type of history that can read an operation which this one cannot, as the end of an error message.
+    #[doc(hidden)]
+    fn advice(_function: &str, _value: &Edn) -> &'static str {
+        ""
+    }
 
     /// The reply that an `:ok` with this `:value` means, or `None` if it cannot be one.
     fn reply(&self, value: &Edn) -> Option<Self::Reply>;
@@ -326,7 +331,7 @@ impl<Call: JepsenCall> Reading<Call> {
                 format!(
                     "this operation is unknown; expected {}{}",
                     Call::FORMS,
-                    advice::<Call>(function, value)
+                    Call::advice(function, value)
                 )
             })?;
             self.functions.insert(process, function.clone());
@@ -352,7 +357,7 @@ impl<Call: JepsenCall> Reading<Call> {
                     return Err(format!(
                         "this value is not a reply to {open}; expected {}{}",
                         Call::FORMS,
-                        advice::<Call>(function, value)
+                        Call::advice(function, value)
                     ));
                 }
             },

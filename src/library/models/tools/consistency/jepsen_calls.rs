@@ -1,27 +1,21 @@
 //! Translates the functions and values in Jepsen's histories into calls and replies of the library's objects.
 
-use super::edn::Edn;
-use super::jepsen::JepsenCall;
-use super::objects::{
+use super::calls::{
     CounterCall, CounterReply, KeyValueCall, QueueCall, QueueReply, RegisterCall, RegisterReply,
     SetCall, SetReply,
 };
-
-/// Names the type of history that can read an operation which `Call` cannot, as the end of an error message.
-pub(super) fn advice<Call: JepsenCall>(function: &str, value: &Edn) -> &'static str {
-    if Call::FORMS == RegisterCall::FORMS && KeyValueCall::call(function, value).is_some() {
-        "; if the first number is a key, read the history as a `KeyValueHistory`"
-    } else if Call::FORMS == KeyValueCall::FORMS && RegisterCall::call(function, value).is_some() {
-        "; if the store has no keys, read the history as a `RegisterHistory`"
-    } else {
-        ""
-    }
-}
+use super::edn::Edn;
+use super::jepsen::JepsenCall;
 
 impl JepsenCall for RegisterCall {
     type Reply = RegisterReply;
     const FORMS: &'static str =
         ":read with nil or an integer, :write with an integer, or :cas with two, as [1 2]";
+
+    fn advice(function: &str, value: &Edn) -> &'static str {
+        let advice = "; if the first number is a key, read the history as a `KeyValueHistory`";
+        KeyValueCall::call(function, value).map_or("", |_| advice)
+    }
 
     fn call(function: &str, value: &Edn) -> Option<Self> {
         match function {
@@ -49,6 +43,11 @@ impl JepsenCall for KeyValueCall {
     type Reply = RegisterReply;
     const FORMS: &'static str = ":read with a key and nil or an integer, as [7 nil], :write with a \
                                  key and an integer, or :cas with a key and two, as [7 [1 2]]";
+
+    fn advice(function: &str, value: &Edn) -> &'static str {
+        let advice = "; if the store has no keys, read the history as a `RegisterHistory`";
+        RegisterCall::call(function, value).map_or("", |_| advice)
+    }
 
     fn call(function: &str, value: &Edn) -> Option<Self> {
         let (key, value) = value.pair()?;

@@ -129,8 +129,9 @@ impl Lanes {
 
 #[cfg(test)]
 mod tests {
+    use super::super::calls::{RegisterCall::*, RegisterReply::*};
     use super::super::linearizable::ConsistencyChecker;
-    use super::super::objects::{RegisterCall::*, RegisterReply::*, RegisterSpec};
+    use super::super::objects::RegisterSpec;
     use super::super::verdict::Violation;
     use super::*;
 

@@ -355,8 +355,9 @@ fn merged(mut orders: Vec<Vec<usize>>, spans: &[Span]) -> Vec<usize> {
 
 #[cfg(test)]
 mod tests {
+    use super::super::calls::{KeyValueCall, RegisterCall, RegisterReply::*};
     use super::super::history::Operation;
-    use super::super::objects::{KeyValueCall, KeyValueSpec, RegisterCall, RegisterReply::*};
+    use super::super::objects::KeyValueSpec;
     use super::super::random::RandomHistory;
     use super::*;
 
@@ -389,7 +390,8 @@ mod tests {
     /// Forty additions time out. One read sees every second element, and a later read sees `last`.
     #[test]
     fn additions_that_time_out_need_no_long_search() {
-        use super::super::objects::{SetCall, SetReply, SetSpec};
+        use super::super::calls::{SetCall, SetReply};
+        use super::super::objects::SetSpec;
         let verdict = |last: Vec<i64>| {
             let mut history = History::new();
             for element in 0..40 {

@@ -12,6 +12,7 @@
 //! ```
 
 mod accesses;
+mod calls;
 mod causal;
 mod convergence;
 mod edn;
@@ -39,29 +40,30 @@ mod search;
 mod sequential;
 mod session;
 mod specification;
+mod validity;
 mod verdict;
 mod words;
 
 pub use accesses::{AmbiguousRead, RegisterAccess};
+pub use calls::{
+    CounterCall, CounterReply, KeyValueCall, MultiValueReply, QueueCall, QueueReply, RegisterCall,
+    RegisterReply, SetCall, SetReply,
+};
 pub use causal::{BadPattern, Causal, CausalModel};
 pub use convergence::Convergence;
 pub use edn::Edn;
-pub use eventual::ReadValidity;
 pub use hint::{Finds, Hint, RegisterHint};
 pub use history::{End, Event, EventKind, History, Operation};
 pub use history_error::HistoryError;
 pub use jepsen::{JepsenCall, ReadError};
 pub use lanes::{Lane, Lanes, Mark, Span};
 pub use linearizable::ConsistencyChecker;
-pub use objects::{
-    CounterCall, CounterReply, CounterSpec, KeyValueCall, KeyValueSpec, MultiValueReply,
-    MultiValueSpec, QueueCall, QueueReply, QueueSpec, RegisterCall, RegisterReply, RegisterSpec,
-    SetCall, SetReply, SetSpec,
-};
+pub use objects::{CounterSpec, KeyValueSpec, MultiValueSpec, QueueSpec, RegisterSpec, SetSpec};
 pub use random::RandomHistory;
 pub use sequential::Sequential;
 pub use session::{SessionReport, StaleRead};
 pub use specification::Specification;
+pub use validity::ReadValidity;
 pub use verdict::{Verdict, Violation};
 
 /// The history of a register: the operations of its clients, with their replies and times.
@@ -76,11 +78,12 @@ pub type RegisterHistory = History<RegisterCall, RegisterReply>;
 /// ```
 pub type KeyValueHistory = History<KeyValueCall, RegisterReply>;
 
-pub(crate) use eventual::{FinalSums, Retention, required_members};
+pub(crate) use eventual::{FinalSums, required_members};
+pub(crate) use validity::Retention;
 
-#[doc(hidden)]
-pub use eventual::EventualChecks;
 #[doc(hidden)]
 pub use linearizable::judge;
 #[doc(hidden)]
 pub use specification::judged_here;
+#[doc(hidden)]
+pub use validity::EventualChecks;

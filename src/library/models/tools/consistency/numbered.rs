@@ -64,7 +64,8 @@ impl<S: Specification> Steps for Known<'_, S> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::objects::{RegisterCall, RegisterReply, RegisterSpec};
+    use super::super::calls::{RegisterCall, RegisterReply};
+    use super::super::objects::RegisterSpec;
     use super::*;
 
     #[test]

@@ -3,24 +3,26 @@
 //! The search for a linearization keeps every state that it has met. With a tree for each, a history of several thousand
 //! additions would take gigabytes. Here a state has one bit for each element that the history adds.
 
+use super::calls::{SetCall, SetReply};
 use super::hint::Hint;
 use super::history::History;
-use super::objects::{SetCall, SetReply, SetSpec};
 use super::specification::Specification;
 
-pub(super) struct PackedSet {
+pub(super) struct PackedSet<S> {
+    /// The usual specification, which knows how to guide the search.
+    set: S,
     /// The elements that are added, in ascending order. An element's position is the number of its bit.
     elements: Vec<i64>,
 }
 
-impl PackedSet {
-    pub fn of(history: &History<SetCall, SetReply>) -> Self {
+impl<S> PackedSet<S> {
+    pub fn of(set: S, history: &History<SetCall, SetReply>) -> Self {
         let added = |call| if let SetCall::Add(element) = call { Some(element) } else { None };
         let mut elements: Vec<i64> =
             history.operations().iter().filter_map(|it| added(it.call)).collect();
         elements.sort_unstable();
         elements.dedup();
-        Self { elements }
+        Self { set, elements }
     }
 
     /// The word and the bit of an element, unless it is never added.
@@ -29,7 +31,7 @@ impl PackedSet {
     }
 }
 
-impl Specification for PackedSet {
+impl<S: Specification<Call = SetCall, Reply = SetReply>> Specification for PackedSet<S> {
     type Call = SetCall;
     type Reply = SetReply;
     type State = Vec<u64>;
@@ -61,10 +63,10 @@ impl Specification for PackedSet {
     }
 
     fn hint(&self, call: &SetCall, reply: Option<&SetReply>) -> Hint {
-        SetSpec.hint(call, reply)
+        self.set.hint(call, reply)
     }
 
     fn predecessors(&self, operations: &[(&SetCall, Option<&SetReply>)]) -> Vec<Option<usize>> {
-        SetSpec.predecessors(operations)
+        self.set.predecessors(operations)
     }
 }

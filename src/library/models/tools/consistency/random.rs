@@ -1,8 +1,9 @@
 //! Random histories that are linearizable by construction, and random histories with one stale
 //! read.
 
+use super::calls::{KeyValueCall, RegisterCall, RegisterReply};
 use super::history::{EventKind, History};
-use super::objects::{KeyValueCall, RegisterCall, RegisterReply, RegisterSpec};
+use super::objects::RegisterSpec;
 use super::specification::Specification;
 use pillars_core::checks::fraction;
 use pillars_core::sim::{Calendar, Rng};

@@ -2,8 +2,8 @@
 //! far as the clients of registers can observe them.
 
 use super::accesses::{Access, Accesses, AmbiguousRead, RegisterAccess, Source};
+use super::calls::RegisterReply;
 use super::history::History;
-use super::objects::RegisterReply;
 use pillars_core::sorting::SharedSort as _;
 use std::collections::BTreeMap;
 

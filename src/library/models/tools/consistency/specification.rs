@@ -1,9 +1,9 @@
 //! Sequential specifications: which replies an object gives if it handles one operation after the
 //! other.
 
-use super::eventual::EventualChecks;
 use super::hint::Hint;
 use super::linearizable::judge;
+use super::validity::EventualChecks;
 use super::{ConsistencyChecker, History, Verdict};
 use std::fmt::Display;
 use std::hash::Hash;

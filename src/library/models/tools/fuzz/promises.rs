@@ -58,7 +58,7 @@ impl Consistency {
     /// `Eventual` it is "no read invents a value", and for the other models it is the [`name`](Self::name).
     pub const fn safety_name(self) -> &'static str {
         match self {
-            Self::Eventual => "no read invents a value",
+            Self::Eventual => crate::cluster::NO_INVENTION,
             _ => self.name(),
         }
     }

@@ -177,7 +177,13 @@ impl<'a> Walks<'a> {
         let habits = Habits::draw(self.design, self.crashes, growth, random);
         let (mut kept, mut last) = (vec![], None);
         for _ in 0..LENGTH {
-            let phase = habits.phase(place, self.call, random);
+            let phase = habits.phase(
+                &place.world,
+                place.phases.last(),
+                place.next_number,
+                self.call,
+                random,
+            );
             let before = place.world.number;
             play(place, &phase);
             if place.world.number == before {

@@ -5,7 +5,6 @@ use super::super::design::Design;
 use super::super::value::Value;
 use super::super::world::World;
 use super::Growth;
-use super::archive::Place;
 use crate::cluster::{log_uniform, shuffled};
 use crate::fuzz::FaultKind;
 use pillars_core::sim::Rng;
@@ -108,14 +107,15 @@ impl Habits {
         Self { weights, unrest: growth.unrest, suspicion: growth.suspicion, crashes }
     }
 
-    /// Draws the phase that continues a walk. `call` draws the call with a number.
+    /// Draws the phase that continues a walk. `made` is the number of the next call, and `call` draws the call with a number.
     pub fn phase(
         &self,
-        place: &Place,
+        world: &World,
+        last: Option<&Phase>,
+        made: usize,
         call: &dyn Fn(usize, &mut Rng) -> Option<Value>,
         random: &mut Rng,
     ) -> Phase {
-        let (world, last, made) = (&place.world, place.phases.last(), place.next_number);
         let (design, answered) = (world.design, world.ledger.answered);
         let call = |number: usize, random: &mut Rng| Some((number, call(number, random)?));
         // What a client has just been told must hold for every majority.

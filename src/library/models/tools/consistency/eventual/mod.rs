@@ -13,61 +13,7 @@ pub(crate) use sets::{SET, required_members};
 
 use super::history::{EventKind, History, Operation};
 use super::specification::Specification;
-
-/// Whether every read of a history is explained by updates that had been called when the read
-/// returned, each applied at most once. `Consistency::Eventual` requires this of a store: a read may
-/// be stale, but it may not return an invented value, or count an addition twice.
-///
-/// An update without a response may have taken effect, and a refused update has not.
-///
-/// ```
-/// # use pillars_tools::consistency::*;
-/// let mut history = History::new();
-/// history.invoke(0, CounterCall::Add(3), 0.0).returns(0, CounterReply::Added, 1.0);
-/// history.invoke(1, CounterCall::Read, 2.0).returns(1, CounterReply::Value(0), 3.0);
-/// assert_eq!(history.read_validity(&CounterSpec), ReadValidity::Valid); // the read is only stale
-/// history.invoke(1, CounterCall::Read, 4.0).returns(1, CounterReply::Value(6), 5.0);
-/// assert!(matches!(history.read_validity(&CounterSpec), ReadValidity::Invented { operation: 2, .. }));
-/// ```
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum ReadValidity {
-    /// Every read is explained.
-    Valid,
-    /// A reply is not explained.
-    Invented {
-        /// The index of the first such operation in the history.
-        operation: usize,
-        /// The reason, as a clause such as "no client had asked to write 7".
-        why: String,
-    },
-    /// Nothing wrong was found, but the object can be checked only in part. The clause names what
-    /// is left out.
-    PartlyChecked(&'static str),
-    /// The check gave up, because the additions to a counter have too many different sums.
-    Unknown,
-}
-
-/// Whether the final reads of a history show the updates that were acknowledged before them.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Retention {
-    NoUpdates,
-    Kept,
-    /// The index of a final read, and a clause that says what is wrong with its reply.
-    Lost(usize, String),
-    Unknown,
-}
-
-/// Judges the reads that began at a time or later.
-type RetentionCheck<Call, Reply> = fn(&History<Call, Reply>, f64) -> Retention;
-
-/// The checks of one of the library's objects.
-#[doc(hidden)]
-pub struct EventualChecks<Call, Reply> {
-    pub(crate) validity: fn(&History<Call, Reply>) -> ReadValidity,
-    /// Without it, `Workload::lost` decides.
-    pub(crate) retention: Option<RetentionCheck<Call, Reply>>,
-}
+use super::validity::{EventualChecks, ReadValidity, Retention};
 
 impl<Call, Reply> History<Call, Reply> {
     /// Checks that no read returns an invented value, as eventual consistency requires; see
