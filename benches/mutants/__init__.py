@@ -27,4 +27,5 @@ protocols in chapters 5, 5a, 7 and 7e in turn, and holds none out. A `let` is no
 compile. A mutant is found if `fuzz(1)` or `model_check()` withholds its tick; deletions.py lists the systems. The
 subjects have names such as `deletions-07-proposer`, and all explanations are in survivors/deletions.txt. There, a gap
 needs a schedule that breaks a promise, which the command replays. Each step is an indented line that begins with `> `.
+If the checked system leaves out that promise, deletions.py lists a stricter system, which only judges such schedules.
 """

@@ -3,7 +3,7 @@
 import json
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from .cells import Cell, checks_of
 from .subjects import ROOT, Subject
@@ -11,6 +11,12 @@ from .subjects import ROOT, Subject
 SEED = 1
 LOAD = re.compile(r"^:load (\S+)$", re.MULTILINE)
 VOTES = ["[true, true]", "[true, false]", "[false, true]"]
+
+# Chapter 7e promises a commit if all vote yes and nothing fails. That holds only for schedules without faults.
+TWO_PHASES_COMMIT = 'two_phase([true, true]).eventually("a commit", |nodes| any_is(nodes, State::Commit))'
+THREE_PHASES_COMMIT = (
+    'three_phase([true, true]).eventually("a commit", |nodes| nodes.of::<Observer>().any(|it| it.commit))'
+)
 
 
 @dataclass(frozen=True)
@@ -22,6 +28,8 @@ class Protocol:
     # Rust expressions: the systems that are checked, and a further condition that holds without a mutant.
     systems: list[str]
     condition: str = ""
+    # Systems with promises that the checked ones leave out. They find no mutant, and only judge the schedules of gaps.
+    stricter: list[str] = field(default_factory=list)
 
 
 PROTOCOLS = [
@@ -32,6 +40,7 @@ PROTOCOLS = [
         "anomalies",
         ["register(3, 2, 2).consistency(Consistency::Unchecked)"],
         "stale_game(3, 2, 2).search().requests(3).run().is_out_of_reach()",
+        stricter=["register(3, 2, 2)"],
     ),
     Protocol("05a", ["register", "abd"], "abd", ["register(3, 2, 2)"]),
     Protocol("07", ["acceptor", "highest-vote", "proposer"], "paxos-system", ["paxos(2, 20.0).answers_every_call()"]),
@@ -41,12 +50,19 @@ PROTOCOLS = [
         "log-agreement",
         ["watched(2).answers_every_call()"],
     ),
-    Protocol("07e", ["two-phase", "participant"], "system", [f"two_phase({votes})" for votes in VOTES]),
+    Protocol(
+        "07e",
+        ["two-phase", "participant"],
+        "system",
+        [f"two_phase({votes})" for votes in VOTES],
+        stricter=[TWO_PHASES_COMMIT],
+    ),
     Protocol(
         "07e",
         ["three-phases", "three-termination", "three-actor"],
         "three-system",
         [f"synchronous(three_phase({votes}))" for votes in VOTES],
+        stricter=[f"synchronous({THREE_PHASES_COMMIT})", "synchronous(three_phase([true, true])).at_most_down(2)"],
     ),
 ]
 
@@ -62,7 +78,8 @@ def deletion_subjects() -> Iterator[Subject]:
             needed = checks_of(cells, index, {check.id for check in checks})
             at = [it.id for it in needed].index(cell.id)
             name = f"deletions-{protocol.chapter}-{cell.id}"
-            subject = Subject(name, {cell.id: cell.code}, needed[:at], cell, needed[at + 1 :], protocol.systems)
+            systems = protocol.systems + protocol.stricter
+            subject = Subject(name, {cell.id: cell.code}, needed[:at], cell, needed[at + 1 :], systems)
             if subject.mutants:
                 yield subject
 

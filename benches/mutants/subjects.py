@@ -27,7 +27,7 @@ class Subject:
     before: list[Cell]
     definition: Cell
     after: list[Cell]
-    # Only for a subject of `--deletions`: the systems that are checked, as Rust expressions.
+    # Only for a subject of `--deletions`: the systems that judge the schedule of a gap, as Rust expressions.
     systems: list[str] = field(default_factory=list)
 
     @cached_property
