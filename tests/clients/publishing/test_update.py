@@ -90,7 +90,14 @@ def test_corrections_arrive_and_the_report_names_what_is_left_to_do(term):
     assert "3.0" in (term.copy / "shared/rate.rs").read_text()
     assert not any(b"SECRET" in file.read_bytes() for file in term.copy.rglob("*") if file.is_file())
 
-    for words in ["cell law has changed on both sides", "The wait grows", "(rate.rs)", "(answer-1)", "delete: old.ipynb", "week-2.ipynb"]:
+    for words in [
+        "cell law has changed on both sides",
+        "The wait grows",
+        "(rate.rs)",
+        "(answer-1)",
+        "delete: old.ipynb",
+        "week-2.ipynb",
+    ]:
         assert words in said
     assert (term.copy / "old.ipynb").exists()
     for name, expected in [("week-1.ipynb", [False, True]), ("scratch.ipynb", [True])]:
