@@ -53,7 +53,8 @@ fn a_new_course_has_its_chapters_with_their_data_and_pins_its_wheels() {
     for file in ["publish.yml", "00-first.ipynb", "05-quorums.ipynb", "data/proxy/README.md"] {
         assert!(files.contains(file), "{file} is not among {files}");
     }
-    assert!(files.contains("slides/05-quorums.md") && !files.contains(".pillars"), "{files}");
+    assert!(files.contains("slides/05-quorums.md") && !files.contains(".pillars/"), "{files}");
+    assert!(files.contains(".pillars-origin.json"), "{files}");
     assert!(!files.contains("etcd") && !files.contains("wheels"), "{files}");
     assert!(git(&course, "diff --cached notebooks/00-first.ipynb").contains("+> Chart: The wait"));
 
