@@ -134,7 +134,7 @@ IGNORED = dict.fromkeys(PILLARS, "models") | {
     "labs": "exercises mistakes other",
     "models": "models other spin thorough",
     "notebooks": "run exercises mistakes",
-    "pillars": "older",
+    "pillars": "other",
     "pillars_engine": "macos",
     "platforms": "arm debian",
     "prebuilt": "polars",

@@ -219,11 +219,13 @@ class Browser(Lab):
     def test_running_a_cell_reveals_the_result_of_a_prediction(self):
         shutil.copy(CHAPTER.with_name("00-pillars.ipynb"), self.folder / "files")
         self.open("00-pillars.ipynb")
-        result = self.cells.nth(3).locator("figure img")
+        cells = nbformat.read(CHAPTER.with_name("00-pillars.ipynb"), 4).cells
+        place = next(at for at, cell in enumerate(cells) if "result" in cell.metadata.get("tags", []))
+        result = self.page.locator(".jp-Notebook .jp-Cell").nth(place).locator("figure img")
         expect(result).to_be_hidden()
-        self.cells.nth(1).locator(".cm-content").click()
-        # Two cells of code, two of text, and the result.
-        for _ in range(5):
+        # Every cell from the title to the result, also those that the reading view has folded.
+        self.page.locator(".jp-Notebook h1").first.click()
+        for _ in range(place + 1):
             self.page.keyboard.press("Shift+Enter")
         expect(result).to_be_visible()
         fold = self.page.locator(".jp-RenderedMarkdown details").first

@@ -171,7 +171,7 @@ fn name_in_history(path: &str) -> Option<String> {
 
 /// This is how `shipped.txt` was begun, and how to make it anew if the fingerprints ever change.
 #[test]
-#[ignore = "older: reads every version of every chapter from git"]
+#[ignore = "other: reads every version of every chapter from git"]
 fn the_history_has_every_release() {
     let lines = |words: &[&str]| -> Vec<String> {
         String::from_utf8(git(words)).unwrap().lines().map(str::to_owned).collect()
