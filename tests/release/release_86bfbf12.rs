@@ -32,6 +32,15 @@ fn a_copied_live_session_and_its_confirmed_deck_pass_the_check() {
     let notebook = folder.join("outage.ipynb");
     record_current_versions(&notebook);
 
+    // Live views have other colours and cards now, so their pictures are saved again. Their results must not change.
+    let texts = || -> Vec<String> {
+        let saved = crate::common::notebooks::read_notebook(&notebook);
+        saved["cells"].as_array().unwrap().iter().map(crate::digest::text_of).collect()
+    };
+    let before = texts();
+    passes(pillars().arg("accept").arg(&notebook));
+    assert_eq!(texts(), before);
+
     // Any remark on the deck would say that it is unchecked, or that its confirmation no longer counts.
     let said = passes(pillars().arg("check").arg(&notebook));
     assert!(said.contains("outage.ipynb: unchanged") && !said.contains("slide"), "{said}");
