@@ -161,6 +161,8 @@ class RunPicture(Lab):
         expect(page.locator(PICTURE)).to_have_count(3)
         picture, raft, hostile = page.locator(PICTURE).all()
         picture.scroll_into_view_if_needed()
+        # The picture begins to play when it comes into view.
+        picture.get_by_role("slider").press("End")
         self.agrees(picture, 11)
         for step in [*range(12), 7, 3]:
             picture.get_by_role("slider").fill(str(step))
