@@ -215,7 +215,7 @@ Optimisation:
 #[derive(Args)]
 #[command(after_long_help = DETAILS)]
 pub struct Kernel {
-    /// Jupyter's connection file, with the ports and the key that signs messages
+    /// Jupyter's connection file, with the addresses of the sockets and the key that signs messages
     #[arg(long, short = 'f', value_name = "FILE")]
     connection_file: PathBuf,
     /// The engine that compiles and runs cells

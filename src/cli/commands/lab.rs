@@ -30,6 +30,8 @@ const DETAILS: &str = "What this command sets up:
   The kernel     It registers the kernel for this user, which is where VS Code
                  looks. If another working installation or program already uses
                  the kernel's name, it prints a command instead.
+  The sockets    Each kernel of Pillars gets Unix sockets in a private folder,
+                 so that other users of the machine cannot listen to it.
   The extension  It installs the extension for JupyterLab (see
                  `pillars install --help`).
   The chapters   It copies the chapters that are missing, and never overwrites a

@@ -3,14 +3,13 @@
 use std::ffi::OsString;
 use std::fs;
 use std::io::Write as _;
-use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, anyhow, bail};
 use jupyter_protocol::{ConnectionInfo, ExecuteRequest, Transport};
-use pillars_jupyter::{Client, ClientError, Incoming, Message};
+use pillars_jupyter::{Client, Incoming, Message, SocketFolder};
 use pillars_prebuild::data_dir;
 use serde_json::{Value, json};
 use tokio::process::{Child, Command};
@@ -24,9 +23,6 @@ const START: Duration = Duration::from_secs(60);
 /// How long to wait for the idle status after a reply, and for the end of an interrupted cell.
 const GRACE: Duration = Duration::from_secs(10);
 
-/// How many times a start is tried, because another program may take one of the ports in the meantime.
-const ATTEMPTS: usize = 3;
-
 /// The file beside the connection file in which sweeps note the stored points that they reuse.
 const REUSED: &str = "reused";
 
@@ -37,6 +33,7 @@ pub struct Session {
     /// The kernel's `language_info`.
     pub language: Value,
     runtime: RuntimeDir,
+    _sockets: SocketFolder,
 }
 
 /// How a cell ended.
@@ -56,26 +53,14 @@ impl Session {
     /// Starts a kernel in the folder `dir`, with these environment variables, and waits until it answers
     /// and its outputs arrive.
     pub async fn start(dir: &Path, variables: &[(&str, OsString)]) -> Result<Self> {
-        let mut failure = anyhow!("the kernel did not start");
-        for _ in 0..ATTEMPTS {
-            match Self::attempt(dir, variables).await {
-                Ok(session) => return Ok(session),
-                Err(error) if suggests_taken_port(&error) => failure = error,
-                Err(error) => return Err(error),
-            }
-        }
-        Err(failure)
-    }
-
-    async fn attempt(dir: &Path, variables: &[(&str, OsString)]) -> Result<Self> {
-        let runtime = RuntimeDir::create()?;
-        let connection = connection()?;
+        let (runtime, sockets) = (RuntimeDir::create()?, SocketFolder::create()?);
+        let connection = connection(&sockets);
         let file = runtime.write(&connection)?;
         let mut child = spawn(&file, dir, variables)?;
         tokio::select! {
             connected = timeout(START, Client::connect(&connection)) => {
                 let client = connected.context("the kernel does not answer: run `pillars doctor`")??;
-                let mut session = Self { child, client, language: Value::Null, runtime };
+                let mut session = Self { child, client, language: Value::Null, runtime, _sockets: sockets };
                 session.greet().await?;
                 Ok(session)
             }
@@ -193,13 +178,6 @@ impl Drop for Session {
     }
 }
 
-/// A kernel that finds one of its ports taken ends at once. The client may notice that first on a socket,
-/// or it may have reached the program that has the port.
-fn suggests_taken_port(error: &anyhow::Error) -> bool {
-    matches!(error.downcast_ref(), Some(ClientError::Socket(_)))
-        || error.to_string().contains("during startup")
-}
-
 fn spawn(file: &Path, dir: &Path, variables: &[(&str, OsString)]) -> Result<Child> {
     let program = std::env::current_exe().context("cannot find the path of this program")?;
     let mut command = Command::new(&program);
@@ -212,29 +190,20 @@ fn spawn(file: &Path, dir: &Path, variables: &[(&str, OsString)]) -> Result<Chil
     command.spawn().with_context(|| format!("cannot start the kernel {}", program.display()))
 }
 
-/// Chooses five ports that are free now.
-fn connection() -> Result<ConnectionInfo> {
-    // All five are open at once, so that they differ.
-    let listeners = [(); 5].map(|()| TcpListener::bind((Ipv4Addr::LOCALHOST, 0)));
-    let ports: Vec<u16> =
-        listeners.iter().flatten().flat_map(TcpListener::local_addr).map(|at| at.port()).collect();
-    let &[shell_port, iopub_port, stdin_port, control_port, hb_port] = &ports[..] else {
-        bail!(
-            "a kernel needs five free ports, and this machine has fewer: end programs that use many ports"
-        );
-    };
-    Ok(ConnectionInfo {
-        ip: "127.0.0.1".to_owned(),
-        transport: Transport::TCP,
-        shell_port,
-        iopub_port,
-        stdin_port,
-        control_port,
-        hb_port,
+/// The path of each socket is `ip`, a hyphen and the number of its port.
+fn connection(sockets: &SocketFolder) -> ConnectionInfo {
+    ConnectionInfo {
+        ip: sockets.path().join("kernel").display().to_string(),
+        transport: Transport::IPC,
+        shell_port: 1,
+        iopub_port: 2,
+        stdin_port: 3,
+        control_port: 4,
+        hb_port: 5,
         key: uuid::Uuid::new_v4().to_string(),
         signature_scheme: "hmac-sha256".to_owned(),
         kernel_name: Some(crate::setup::kernel_spec::DEFAULT_NAME.to_owned()),
-    })
+    }
 }
 
 /// A folder that only this user can read; it is removed when this value is dropped.
@@ -294,21 +263,4 @@ async fn passed(deadline: Option<Instant>) {
 
 fn ended(status: std::io::Result<ExitStatus>) -> String {
     status.map_or_else(|error| error.to_string(), |status| status.to_string())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[tokio::test]
-    async fn a_start_is_repeated_if_another_program_answers_at_a_port() {
-        let stranger = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
-        let iopub_port = stranger.local_addr().unwrap().port();
-        std::thread::spawn(move || drop(stranger.accept()));
-
-        let ports = ConnectionInfo { iopub_port, ..connection().unwrap() };
-        let error = Client::connect(&ports).await.err().expect("the stranger hangs up");
-        assert!(suggests_taken_port(&error.into()));
-        assert!(!suggests_taken_port(&anyhow!("the kernel does not answer within 60 s")));
-    }
 }

@@ -23,6 +23,9 @@ const SETTINGS: &str = r#"{
 /// Asks our extension to open its start page.
 const PAGE_CONFIG: &str = r#"{ "pillarsStartPage": true }"#;
 
+/// Keeps other users of the machine from listening to our kernels.
+const SERVER_CONFIG: &str = include_str!("server/jupyter_server_config.py");
+
 /// The commands `jupyter lab`, with this program's kernel, and `jupyter`. They are the first of: the JupyterLab of the
 /// environment in which this program is installed; our own environment, if it exists; the JupyterLab on PATH; our
 /// own environment, which it creates.
@@ -82,10 +85,14 @@ pub fn with_kernel(mut lab: Command, prefix: &Path) -> Result<Command> {
     let first = [prefix.join("share/jupyter")].into_iter();
     lab.env("JUPYTER_PATH", joined(first.chain(folders("JUPYTER_PATH")))?);
 
-    // These are only defaults, so the user's own settings come first.
+    // Those in `labconfig` are only defaults, so the user's own settings come first.
     let config = prefix.join("etc/pillars");
-    for (name, text) in [("default_setting_overrides", SETTINGS), ("page_config", PAGE_CONFIG)] {
-        let file = config.join(format!("labconfig/{name}.json"));
+    for (name, text) in [
+        ("labconfig/default_setting_overrides.json", SETTINGS),
+        ("labconfig/page_config.json", PAGE_CONFIG),
+        ("jupyter_server_config.py", SERVER_CONFIG),
+    ] {
+        let file = config.join(name);
         std::fs::create_dir_all(config.join("labconfig"))
             .and_then(|()| write_whole(&file, text.as_bytes()))
             .with_context(|| format!("cannot write {}", file.display()))?;

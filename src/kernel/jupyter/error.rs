@@ -56,6 +56,18 @@ pub enum StartError {
         /// The parser's reason.
         source: serde_json::Error,
     },
+    /// The connection file has keys for CurveZMQ.
+    #[error(
+        "the connection file {0} asks for encryption with CurveZMQ, which this kernel does not support; \
+         turn off Jupyter's `transport_encryption`, and use `--KernelManager.transport=ipc` to keep other users out"
+    )]
+    Encrypted(PathBuf),
+    /// There is no place for Unix sockets.
+    #[error(
+        "no folder for the kernel's sockets can be created ({0}); set TMPDIR to a writable folder \
+         whose absolute path has at most 60 bytes"
+    )]
+    Folder(#[source] std::io::Error),
     /// A socket cannot listen at its address.
     #[error(
         "the {socket} socket cannot be opened at {address} ({reason}); if another program uses \

@@ -11,9 +11,9 @@ use crate::sockets::Frames;
 use crate::stdin::Questions;
 use crate::wire::{Codec, Message, Object};
 use jupyter_protocol::{
-    CommInfoRequest, CompleteReply, CompleteRequest, ConnectionInfo, ExecutionState, HelpLink,
-    InspectReply, InspectRequest, InterruptReply, IsCompleteReply, IsCompleteReplyStatus,
-    IsCompleteRequest, KernelInfoReply, ReplyStatus, ShutdownReply, ShutdownRequest,
+    CommInfoRequest, CompleteReply, CompleteRequest, ExecutionState, HelpLink, InspectReply,
+    InspectRequest, InterruptReply, IsCompleteReply, IsCompleteReplyStatus, IsCompleteRequest,
+    KernelInfoReply, ReplyStatus, ShutdownReply, ShutdownRequest,
 };
 use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
@@ -226,19 +226,4 @@ fn shutdown(kernel: &Kernel, request: &Message) -> Value {
     let content = json!(ShutdownReply { restart, status: ReplyStatus::Ok, error: None });
     kernel.iopub.send("shutdown_reply", content.clone(), &request.header);
     content
-}
-
-/// Reads a connection file's text. Fields that older clients leave out get the
-/// protocol's defaults.
-pub fn connection(text: &str) -> Result<ConnectionInfo, serde_json::Error> {
-    let mut info: Object = serde_json::from_str(text)?;
-    for (field, default) in [
-        ("ip", "127.0.0.1"),
-        ("transport", "tcp"),
-        ("key", ""),
-        ("signature_scheme", "hmac-sha256"),
-    ] {
-        info.entry(field).or_insert_with(|| Value::String(default.to_owned()));
-    }
-    serde_json::from_value(Value::Object(info))
 }

@@ -14,7 +14,7 @@
 //! | [`serve`], [`read_connection`], [`log_to`] | a program that is a kernel |
 //! | [`Interpreter`], [`Assistant`], [`Interrupter`] | a language: cells, completion, interrupts |
 //! | [`CellIo`], [`Media`], [`CommMessage`] | what a cell shows, asks and sends |
-//! | [`Client`], [`Codec`], [`Message`] | a client: its sockets, and messages as signed frames |
+//! | [`Client`], [`SocketFolder`], [`Codec`], [`Message`] | a client: its sockets, and messages as signed frames |
 //! | [`non_finite`] | a reader of notebooks: the numbers that Python writes and JSON lacks |
 //! | [`echo`] | an interpreter that compiles nothing, for tests and as an example |
 //!
@@ -26,6 +26,7 @@ mod cell_number;
 mod client;
 mod client_identities;
 mod comms;
+mod connection;
 mod content;
 pub mod echo;
 mod error;
@@ -43,6 +44,7 @@ mod request_io;
 mod saved_moves;
 mod session;
 mod signature;
+mod socket_folder;
 mod sockets;
 mod stdin;
 mod widgets;
@@ -51,6 +53,7 @@ mod zmtp_guard;
 
 pub use cell_number::CellNumber;
 pub use client::{Client, ClientError, Incoming};
+pub use connection::read_connection;
 pub use error::{StartError, WireError};
 pub use interpreter::{
     Assistant, Cell, CellError, CellId, CellIo, CommMessage, CommStep, Completeness, Completion,
@@ -60,6 +63,7 @@ pub use interpreter::{
 pub use jupyter_protocol::{CodeMirrorMode, LanguageInfo};
 pub use logging::log_to;
 pub use session::PROTOCOL;
+pub use socket_folder::SocketFolder;
 pub use wire::{Codec, Message, Object};
 
 use execute::{Barrier, Executor};
@@ -70,7 +74,7 @@ use parking_lot::Mutex;
 use queue::Queue;
 use session::Session;
 use sockets::{Frames, Requests, Sockets};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::Sender;
@@ -86,14 +90,6 @@ const CLOSING: Duration = Duration::from_millis(3500);
 
 /// How often the kernel checks whether its parent process is still running.
 const LOOK: Duration = Duration::from_secs(1);
-
-/// Reads a connection file.
-pub fn read_connection(path: &Path) -> Result<ConnectionInfo, StartError> {
-    let text = std::fs::read_to_string(path)
-        .map_err(|source| StartError::Unreadable { path: path.to_owned(), source })?;
-    kernel::connection(&text)
-        .map_err(|source| StartError::Malformed { path: path.to_owned(), source })
-}
 
 /// Serves clients until a shutdown request or a signal arrives. If a `history` file is given, executed cells are
 /// recorded in it for later sessions.

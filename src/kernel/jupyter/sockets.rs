@@ -2,6 +2,7 @@
 
 use crate::client_identities::Names;
 use crate::error::StartError;
+use crate::socket_folder::SocketFolder;
 use crate::zmtp_guard::{self, Listener};
 use bytes::Bytes;
 use jupyter_protocol::{ConnectionInfo, Transport};
@@ -59,13 +60,12 @@ pub struct Sockets {
     /// Everything that all clients see.
     pub iopub: Publisher,
     /// The folder with the inner sockets. It is removed when this value is dropped.
-    pub folder: tempfile::TempDir,
+    pub folder: SocketFolder,
 }
 
 /// Binds all five and serves the heartbeat. Must be called inside a runtime.
 pub async fn bind(info: &ConnectionInfo) -> Result<Sockets, StartError> {
-    sweep();
-    let folder = folder()?;
+    let folder = SocketFolder::create()?;
     let at = folder.path();
     let mut heartbeat = RepSocket::new();
     bind_one(&mut heartbeat, "heartbeat", info, info.hb_port, at).await?;
@@ -80,35 +80,6 @@ pub async fn bind(info: &ConnectionInfo) -> Result<Sockets, StartError> {
     };
     tokio::spawn(echo(heartbeat));
     Ok(sockets)
-}
-
-/// The prefix of the name of a kernel's socket folder.
-const FOLDER: &str = "pillars-sockets-";
-
-/// The parent of all kernels' socket folders. Its path must be short, because socket paths are limited in length.
-fn parent_folder() -> std::path::PathBuf {
-    Some(std::env::temp_dir()).filter(|path| path.as_os_str().len() <= 60).unwrap_or("/tmp".into())
-}
-
-/// Creates a folder that only this user can access.
-fn folder() -> Result<tempfile::TempDir, StartError> {
-    let mut folder = tempfile::Builder::new();
-    folder.prefix(FOLDER).permissions(pillars_unix::private_folder());
-    folder.tempdir_in(parent_folder()).map_err(|error| StartError::Bind {
-        socket: "inner",
-        address: parent_folder().display().to_string(),
-        reason: error.to_string(),
-    })
-}
-
-/// Removes the socket folders of killed kernels, which are those in which no process listens.
-fn sweep() {
-    let folders = std::fs::read_dir(parent_folder()).into_iter().flatten().flatten();
-    for folder in folders.filter(|each| each.file_name().to_string_lossy().starts_with(FOLDER)) {
-        if pillars_unix::is_deserted(&folder.path().join("heartbeat")) {
-            let _ = std::fs::remove_dir_all(folder.path());
-        }
-    }
 }
 
 async fn requests(

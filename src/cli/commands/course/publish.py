@@ -2,11 +2,15 @@
 """Checks the notebooks of this course, and publishes them as a book with slides in the folder `site`."""
 
 import argparse
+import contextlib
+import fcntl
 import glob
 import os
 import shutil
 import subprocess
 import sys
+import tempfile
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -171,7 +175,25 @@ def execute(notebook: Path, python: Path) -> None:
     options = ["--execute", "--allow-errors", "--ExecutePreprocessor.kernel_name=pillars", "--log-level=ERROR"]
     options += ["--to=notebook", f"--output-dir={folder}"]
     pattern = glob.escape(str(notebook))  # nbconvert reads a name as a pattern
-    run(python, "-m", "nbconvert", *options, pattern, failure=f"nbconvert could not execute {notebook}: see above")
+
+    # Any user of the machine could subscribe to a TCP port, and read the cells and outputs.
+    with socket_folder() as sockets:
+        options += ["--KernelManager.transport=ipc", f"--KernelManager.ip={sockets}/kernel"]
+        run(python, "-m", "nbconvert", *options, pattern, failure=f"nbconvert could not execute {notebook}: see above")
+
+
+@contextlib.contextmanager
+def socket_folder() -> Iterator[str]:
+    """A private folder whose path is short enough for sockets. A kernel removes it if nobody holds its lock."""
+    usual = tempfile.gettempdir()
+    parent = usual if len(os.fsencode(usual)) <= 60 else "/tmp"
+    with contextlib.ExitStack() as stack:
+        folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="pillars-ipc-", dir=parent))
+        lock = os.open(folder, os.O_RDONLY)
+        stack.callback(os.close, lock)
+        with contextlib.suppress(OSError):
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        yield folder
 
 
 def run(*command: str | Path, failure: str) -> None:
