@@ -125,6 +125,7 @@ fn an_exported_project_has_the_notebooks_dependencies() {
             "{manifest}"
         );
         assert_eq!(manifest.contains("pillars-course"), has_library, "{manifest}");
+        assert_eq!(manifest.contains("features = [\"notebook\"]"), has_library, "{manifest}");
     }
 }
 

@@ -10,12 +10,16 @@ use pillars_engine::Rust;
 use pillars_jupyter::{Cell, CellNumber, Interpreter};
 use shown::{Shown, plain};
 
-const SESSIONS: [&str; 4] = [
+const SESSIONS: [&str; 5] = [
     include_str!("sessions.txt"),
     include_str!("variables.txt"),
     include_str!("edits.txt"),
     include_str!("recovery.txt"),
+    include_str!("foreign.txt"),
 ];
+
+/// How the name of a session begins that follows the rules of platforms where effects cannot be watched.
+const UNWATCHED: &str = "unwatched:";
 
 /// Engines that share the work.
 const ENGINES: usize = 2;
@@ -70,12 +74,13 @@ fn sessions_keep_what_they_should() {
         SESSIONS.iter().flat_map(|file| file.split("\n## ").skip(1)).collect();
     let sessions: Vec<&str> = sessions.into_iter().filter(|it| it.contains(&wanted)).collect();
     let share = |nth: usize| {
-        let mut engine = Rust::new();
+        let (mut usual, mut unwatched) = (Rust::new(), Rust::without_watching_effects());
         let (mut wrong, mut number) = (String::new(), CellNumber::default());
         for session in sessions.iter().skip(nth).step_by(ENGINES) {
             let (name, rest) = session.split_once('\n').unwrap();
             let (cells, expected) = rest.trim_end().rsplit_once("\n=> ").unwrap();
-            let (last, text, said) = run(&mut engine, cells, &mut number);
+            let engine = if name.starts_with(UNWATCHED) { &mut unwatched } else { &mut usual };
+            let (last, text, said) = run(engine, cells, &mut number);
             if !is_right(expected, &last, &text) {
                 wrong.push_str(&format!("\n## {name}: expected {expected}\n{said}"));
             } else if !wanted.is_empty() {

@@ -7,6 +7,7 @@ const UNIX: &[&str] = &[
     "src/shared/unix/lib.rs",
     "src/shared/unix/copies.rs",
     "src/shared/unix/effects.rs",
+    "src/shared/unix/interpose.rs",
     "src/shared/unix/libraries.rs",
     "src/shared/unix/processes.rs",
     "src/shared/unix/redirect.rs",
@@ -87,6 +88,17 @@ fn polars_is_compiled_once() {
     assert!(other.is_empty(), "name these crates in src/library/polars/Cargo.toml: {other:?}");
 }
 
+/// With either feature, a program that depends on the library would lose functions of the C library, and its random hash keys.
+#[test]
+fn a_plain_dependency_replaces_nothing_of_the_c_library() {
+    let mut cargo = std::process::Command::new(env!("CARGO"));
+    cargo.args(["tree", "--locked", "--package=pillars-course", "--edges=normal", "--format={f}"]);
+    let listed = cargo.current_dir(root()).output().unwrap();
+    assert!(listed.status.success(), "{}", String::from_utf8_lossy(&listed.stderr));
+    let features = String::from_utf8(listed.stdout).unwrap();
+    assert!(!features.contains("notebook") && !features.contains("stand-ins"), "{features}");
+}
+
 /// One feature or setting that differs anywhere below the models makes cargo optimise them a second time.
 #[test]
 fn the_models_are_compiled_once_for_cells_and_tests() {
@@ -115,7 +127,8 @@ fn the_models_are_compiled_once_for_cells_and_tests() {
         found
     };
     let for_cells = below_models(
-        "rustc --lib --package=pillars-course --config=src/kernel/prebuild/library.toml",
+        "rustc --lib --package=pillars-course --config=src/kernel/prebuild/library.toml \
+         --features=notebook,pillars-unix/stand-ins",
     );
     let for_tests = below_models("test");
     let others: Vec<_> = for_cells.symmetric_difference(&for_tests).collect();

@@ -172,7 +172,9 @@ pub fn cargo(folder: &Path, library: &Library) -> Command {
         command.env_remove(name);
     }
     forget_outer(&mut command);
-    // This makes the crates different from those in the library for cells, so that both can be loaded.
-    command.env("CARGO_ENCODED_RUSTFLAGS", "-Cmetadata=pillars-deps");
+    // The first flag makes the crates different from those in the library for cells, so that both can be loaded. Without
+    // the second, the many crates that use rustix would make system calls directly, whose effects nobody watches.
+    let flags = ["-Cmetadata=pillars-deps", "--cfg=rustix_use_libc"];
+    command.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"));
     command
 }

@@ -41,7 +41,7 @@ mod versions;
 
 use crate::compiler::{Failure, Needed};
 use crate::lines::Lines;
-use crate::parse::{Item, Kind, Piece, has_word};
+use crate::parse::{Item, Kind, Piece};
 use crate::polars::{self, Attached};
 use crates::{Crate, Text, crates};
 use definition::Definition;
@@ -214,10 +214,9 @@ impl Definitions {
         self.list.iter().any(|each| each.has_static())
     }
 
-    /// Whether the text of one of these crates has a word.
-    pub fn mention(&self, crates: &[Needed], word: &str) -> bool {
-        let mut crates = crates.iter().filter_map(|needed| self.crates.get(&needed.name));
-        crates.any(|found| has_word(&found.text, word))
+    /// The texts of those of these crates that hold definitions.
+    pub fn texts_of(&self, crates: &[Needed]) -> impl Iterator<Item = &str> {
+        crates.iter().filter_map(|needed| Some(&*self.crates.get(&needed.name)?.text))
     }
 
     /// Maps lines of a crate's file to lines of cells.

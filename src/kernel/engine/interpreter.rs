@@ -79,6 +79,8 @@ pub struct Rust {
     is_interactive: bool,
     /// Whether this session tests the compiler for another.
     is_self_test: bool,
+    /// Whether the process that runs cells notices their effects. If not, their text must tell.
+    watches_effects: bool,
     /// Starts a process that compiles polars, and returns its id. It is called at most once.
     begin_polars: Option<fn() -> Option<u32>>,
     /// Whether `:timing` is on.
@@ -134,6 +136,7 @@ impl Rust {
             tests: testing::Tests::default(),
             is_interactive: true,
             is_self_test: false,
+            watches_effects: pillars_unix::CAN_WATCH_EFFECTS,
             begin_polars: None,
             timing: false,
             cell_number: CellNumber::default(),
@@ -147,6 +150,11 @@ impl Rust {
     /// An interpreter for a batch run, which does not index the library for completion in advance.
     pub fn for_batch() -> Self {
         Self { is_interactive: false, ..Self::new() }
+    }
+
+    /// An interpreter that judges effects as it must on macOS, so that tests can try those rules anywhere.
+    pub fn without_watching_effects() -> Self {
+        Self { watches_effects: false, ..Self::new() }
     }
 
     /// An interpreter that calls `begin` when the outline of its notebook first has a cell that uses polars.
@@ -330,7 +338,11 @@ impl Rust {
             let builds = self.log.quick_builds(&program.source, &program.access);
             let reads_clock = |word: &&str| {
                 has_word(&cell.code, word)
-                    || prepared.session.definitions.mention(&program.source.needs, word)
+                    || prepared
+                        .session
+                        .definitions
+                        .texts_of(&program.source.needs)
+                        .any(|it| has_word(it, word))
             };
             if !builds.is_empty()
                 && (program.source.level != QUICK || CLOCKS.iter().any(reads_clock))

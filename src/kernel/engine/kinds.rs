@@ -175,7 +175,7 @@ pub fn drop_noticed_by(name: &str) -> &'static [&'static str] {
 }
 
 /// Words of code that may have effects, for code that has not been watched while it ran.
-pub const EFFECTS: [&str; 15] = [
+pub const EFFECTS: [&str; 17] = [
     "Command",
     "File",
     "OpenOptions",
@@ -184,6 +184,8 @@ pub const EFFECTS: [&str; 15] = [
     "TcpListener",
     "TcpStream",
     "UdpSocket",
+    "UnixDatagram",
+    "UnixListener",
     "UnixStream",
     "exchange",
     "free_port",

@@ -11,10 +11,12 @@
 //!
 //! Only a run that has touched nothing but plain data (`definitions/content.rs`) can be needless. A
 //! run with a side effect is skipped, which puts in doubt all values that may share state with its
-//! own. The process notices effects because those calls of the C library are redirected
-//! (`src/shared/unix/effects.rs`), and during a replay it ends rather than have one.
+//! own. The process notices effects because it has stand-ins for those functions of the C library
+//! (`src/shared/unix/effects.rs`), and during a replay it ends rather than have one. Where there
+//! are no stand-ins, a run is judged by its text, and is skipped if it may call *foreign code*: an
+//! added crate or a C library.
 //!
-//! Sleeps and joins are redirected in the same way, so that an interrupt can unwind them. A wait
+//! Sleeps and joins have stand-ins too, so that an interrupt can unwind them. A wait
 //! for a channel must not unwind, so interrupting it restarts the process
 //! (`src/library/pillars/runtime/waits/standard.rs`).
 

@@ -28,6 +28,9 @@ pub(crate) struct Goal {
 /// The file with the library's changes to the profile `dev`, from the root of the sources.
 pub(crate) const SETTINGS: &str = "src/kernel/prebuild/library.toml";
 
+/// The library for cells replaces functions of the C library, to fix the keys of hash maps and to watch effects.
+const FEATURES: &str = "--features=notebook,pillars-unix/stand-ins";
+
 impl Goal {
     /// The library for cells.
     pub(crate) fn library(system: System) -> Self {
@@ -35,7 +38,7 @@ impl Goal {
             package: "pillars-course",
             file: system.library_name(CRATE),
             profile: "dev",
-            arguments: &["rustc", "--lib", "--crate-type", "dylib", "--config", SETTINGS],
+            arguments: &["rustc", "--lib", "--crate-type", "dylib", "--config", SETTINGS, FEATURES],
             flags: dynamic_flags(system).chain(["--cfg=pillars_kernel".to_owned()]).collect(),
             wrapper: None,
             weights: &[

@@ -29,13 +29,17 @@
 //! come from named streams of a seed, results from several threads are put in order, and no clock,
 //! path or address appears in an output.
 //!
-//! The default feature `notebook` replaces two functions of the C library, and thereby fixes the keys
-//! of all hash maps in the program. Switch it off, unless the program is an exported notebook.
+//! The feature `notebook` replaces two functions of the C library, and thereby fixes the keys of all
+//! hash maps in the program. Only the kernel and exported notebooks enable it.
 //!
 //! The library also compiles to WebAssembly, for the boards of the book. A page has no kernel, no
 //! processes, no files and no fonts, so the modules that need them exist only under `cfg(unix)`.
 
 #![cfg_attr(not(unix), allow(dead_code, reason = "the modules that need a kernel use the rest"))]
+
+// Such a library would notice no effects, and a recovery would repeat them all.
+#[cfg(all(pillars_kernel, not(feature = "notebook")))]
+compile_error!("the program `pillars` is older than these sources: install it again from them");
 
 // What readers call.
 mod aliases;

@@ -1,14 +1,17 @@
-//! Stand-ins for the functions of the C library that use files or sockets, or start programs or threads. Each reports its
-//! *effect*, and then calls the real function by the address that it had before anything was redirected. A call by its name
-//! would lead back to the stand-in if the standard library is linked into the same library as this crate, as with Debian's Rust.
+//! The functions of the C library that use files or sockets, or start programs or threads. Each has a stand-in
+//! (`interpose.rs`), which reports its *effect* before it happens.
+//!
+//! The C library does not call its own stand-ins. So the table also needs each function that has an effect by way of another,
+//! as `popen` has by way of `posix_spawn`, and each name under which a header may hide a function.
 
-use libc::{gid_t, iovec, mode_t, msghdr, off_t, pthread_attr_t, pthread_t};
-use libc::{sockaddr, socklen_t, timespec, timeval, uid_t};
+use crate::interpose::{prefer_stand_in, stand_ins};
+use Effect::Other;
 use std::cell::Cell;
-use std::ffi::{CStr, OsStr, c_char, c_int, c_uint, c_void};
+use std::ffi::{CStr, OsStr, c_char, c_int, c_long, c_void};
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::Path;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicI32, Ordering::Relaxed};
 
 /// What a call is about to do outside of the process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,29 +39,96 @@ thread_local! {
     static LABEL: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
-type Text = *const c_char;
-type Routine = extern "C" fn(*mut c_void) -> *mut c_void;
-type Open = unsafe extern "C" fn(Text, c_int, ...) -> c_int;
-type Create =
-    unsafe extern "C" fn(*mut pthread_t, *const pthread_attr_t, Routine, *mut c_void) -> c_int;
+/// Reports all effects in this process to the observer of the first call. This takes the feature `stand-ins`, and a program
+/// that loads this crate's library before the C library.
+pub fn watch_effects(observer: Observer) {
+    find_real_functions();
+    OBSERVER.get_or_init(|| observer);
+}
 
-static OPEN: OnceLock<Open> = OnceLock::new();
-static CREATE: OnceLock<Create> = OnceLock::new();
-
-/// The label that the calling thread got when it was started, if a stand-in has started it.
+/// The label that the calling thread got when it was started, if that was after [`watch_effects`].
 pub fn thread_label() -> Option<u64> {
     LABEL.get()
 }
 
-fn report(effect: Effect) {
-    (OBSERVER.wait().report)(effect);
+stand_ins! {
+    if OBSERVER.get().is_some();
+
+    // Paths.
+    open open64 __open_2 __open64_2: [path, flags, ..] => uses(path, is_for_writing(flags));
+    openat openat64 __openat_2 __openat64_2: [at, path, flags, ..] => opens_at(at, path, flags);
+    fopen fopen64 freopen freopen64: [path, mode, ..] =>
+        uses(path, text(mode).iter().any(|it| b"wa+".contains(it)));
+    opendir: [path, ..] => uses(path, false);
+    statx: [_, path, ..] => uses(path, false);
+    creat creat64 mkdir remove truncate truncate64 unlink: [path, ..] => uses(path, true);
+    link symlink: [_, path, ..] => uses(path, true);
+    rename: [from, to, ..] => { uses(from, true); uses(to, true) };
+    linkat mkdirat mkfifo mkfifoat mknod mknodat renameat renameat2 rmdir symlinkat unlinkat
+    mkdtemp mkostemp mkostemp64 mkostemps mkostemps64 mkstemp mkstemp64 mkstemps mkstemps64: _ => report(Other);
+
+    // Files that are open already.
+    write writev pwrite pwrite64 pwritev pwritev64 pwritev2 pwritev64v2 sendfile sendfile64 fsync fdatasync
+    dprintf vdprintf __dprintf_chk __vdprintf_chk: [file, ..] => writes_to(file as c_int);
+    copy_file_range splice: [_, _, file, ..] => writes_to(file as c_int);
+    fprintf vfprintf __fprintf_chk __vfprintf_chk __overflow: [stream, ..] => writes_to_stream(stream);
+    fputc fputc_unlocked fputs fputs_unlocked putc putc_unlocked _IO_putc: [_, stream, ..] =>
+        writes_to_stream(stream);
+    fwrite fwrite_unlocked: [_, _, _, stream, ..] => writes_to_stream(stream);
+    ftruncate ftruncate64 fallocate fallocate64 posix_fallocate posix_fallocate64 msync: _ => report(Other);
+
+    // Metadata. A file that was opened only for reading is enough to change it.
+    chmod fchmod fchmodat lchmod chown fchown fchownat lchown
+    futimens futimes futimesat lutimes utime utimensat utimes
+    fremovexattr fsetxattr lremovexattr lsetxattr removexattr setxattr: _ => report(Other);
+
+    // Sockets, and other ways to reach another process.
+    socket accept accept4 bind connect recv recvfrom recvmmsg recvmsg __recv_chk __recvfrom_chk
+    send sendmmsg sendmsg sendto syslog vsyslog __syslog_chk __vsyslog_chk
+    mq_open mq_send mq_timedsend mq_unlink msgget msgsnd sem_open sem_unlink semget semop
+    shm_open shm_unlink shmat shmget: _ => report(Other);
+
+    // Programs and threads.
+    clone daemon fork popen posix_spawn posix_spawnp system vfork: _ => report(Other);
+    pthread_create: [_, _, ref mut routine, ref mut argument, ..] => label_thread(routine, argument);
+
+    // Ways past the stand-ins. A library that would call the real functions cannot be watched, so loading it is an effect.
+    dlopen: [_, flags, ..] => if flags as c_int & libc::RTLD_DEEPBIND != 0 { report(Other) };
+    dlmopen: _ => report(Other);
+    dlsym: [ref mut handle, name, ..] => prefer_stand_in(handle, name);
+    syscall: [number, first, second, third, ..] => calls_system(number as c_long, [first, second, third]);
+}
+
+/// The system calls with effects that need `syscall`, because the C library has no function for them.
+unsafe fn calls_system(number: c_long, [at, path, how]: [usize; 3]) {
+    match number {
+        // SAFETY: the caller passes the arguments of `openat2`, whose options begin with the flags.
+        libc::SYS_openat2 if how != 0 => unsafe { opens_at(at, path, *(how as *const usize)) },
+        libc::SYS_clone3 | libc::SYS_io_submit | libc::SYS_io_uring_enter => report(Other),
+        _ => {}
+    }
+}
+
+/// Reports the opening of a path that starts at the folder with the descriptor `at`.
+unsafe fn opens_at(at: usize, path: usize, flags: usize) {
+    // SAFETY: the caller passes null or a C string.
+    unsafe {
+        let is_whole = at as c_int == libc::AT_FDCWD || text(path).starts_with(b"/");
+        match is_for_writing(flags) {
+            true if !is_whole => report(Other),
+            writes => uses(path, writes),
+        }
+    }
+}
+
+fn is_for_writing(flags: usize) -> bool {
+    flags as c_int & (libc::O_WRONLY | libc::O_RDWR | libc::O_CREAT | libc::O_TRUNC) != 0
 }
 
 /// Reports the use of a path, unless it is a device such as `/dev/null`, or is read to learn about the system.
-unsafe fn uses(path: Text, writes: bool) {
+unsafe fn uses(path: usize, writes: bool) {
     // SAFETY: the caller passes null or a C string.
-    let path = if path.is_null() { c"" } else { unsafe { CStr::from_ptr(path) } };
-    let path = Path::new(OsStr::from_bytes(path.to_bytes()));
+    let path = Path::new(OsStr::from_bytes(unsafe { text(path) }));
     if writes && (!path.starts_with("/dev") || path.starts_with("/dev/shm")) {
         report(Effect::Write(path));
     } else if !writes && path != "" && !path.starts_with("/proc") && !path.starts_with("/sys") {
@@ -66,171 +136,70 @@ unsafe fn uses(path: Text, writes: bool) {
     }
 }
 
-/// Reports a write to a socket or to the end of a file. Any other write to an open file can be repeated, since it puts
-/// the same bytes in the same place.
+unsafe fn text<'a>(address: usize) -> &'a [u8] {
+    // SAFETY: the caller passes null or a C string.
+    if address == 0 { b"" } else { unsafe { CStr::from_ptr(address as *const c_char) }.to_bytes() }
+}
+
+/// Reports a write to a socket, to the end of a file, or to a file that is also open for reading, as a database is. Any
+/// other write to an open file can be repeated, since it puts the same bytes in the same place.
 fn writes_to(file: c_int) {
     // SAFETY: both calls only inspect the descriptor, and `status` has room for the answer.
     let adds = || unsafe {
-        let mut status = std::mem::zeroed::<libc::stat>();
-        libc::fstat(file, &mut status) == 0
-            && (status.st_mode & libc::S_IFMT == libc::S_IFSOCK
-                || libc::fcntl(file, libc::F_GETFL) & libc::O_APPEND != 0)
+        let (flags, mut status) =
+            (libc::fcntl(file, libc::F_GETFL), std::mem::zeroed::<libc::stat>());
+        let is_updated = flags & libc::O_ACCMODE == libc::O_RDWR
+            && libc::fstat(file, &mut status) == 0
+            && [libc::S_IFREG, libc::S_IFSOCK].contains(&(status.st_mode & libc::S_IFMT));
+        is_updated || flags != -1 && flags & libc::O_APPEND != 0
     };
     if file > libc::STDERR_FILENO && adds() {
-        report(Effect::Other);
+        report(Other);
     }
 }
 
-/// The real function is variadic. On Linux, its third argument is passed like any other.
-unsafe extern "C" fn open(path: Text, flags: c_int, mode: c_uint) -> c_int {
-    // SAFETY: the arguments are those of a call of the real function.
-    unsafe {
-        uses(path, flags & (libc::O_WRONLY | libc::O_RDWR | libc::O_CREAT) != 0);
-        OPEN.wait()(path, flags, mode)
+/// The same for a `FILE`. A system call for each character would be slow, so the flags at the stream's start must tell.
+unsafe fn writes_to_stream(stream: usize) {
+    const NO_READS: c_int = 0x4;
+    const IS_APPENDING: c_int = 0x1000;
+
+    // SAFETY: the caller passes an open stream. These flags are part of glibc's binary interface.
+    let (file, flags) =
+        unsafe { (libc::fileno(stream as _), AtomicI32::from_ptr(stream as _).load(Relaxed)) };
+    if file > libc::STDERR_FILENO && flags & (NO_READS | IS_APPENDING) != NO_READS {
+        report(Other);
     }
 }
 
-unsafe extern "C" fn create_thread(
-    thread: *mut pthread_t,
-    attributes: *const pthread_attr_t,
-    routine: Routine,
-    argument: *mut c_void,
-) -> c_int {
-    type Start = (u64, Routine, *mut c_void);
+fn report(effect: Effect) {
+    (OBSERVER.wait().report)(effect);
+}
 
-    extern "C" fn labelled(start: *mut c_void) -> *mut c_void {
+/// Changes the arguments of `pthread_create`, so that the new thread first takes its label.
+unsafe fn label_thread(routine: &mut usize, argument: &mut usize) {
+    // A thread that calls `pthread_exit` or is cancelled unwinds its stack.
+    type Routine = extern "C-unwind" fn(usize) -> *mut c_void;
+    type Start = (u64, Routine, usize);
+
+    extern "C-unwind" fn labelled(start: *mut Start) -> *mut c_void {
         // SAFETY: the block was filled below, and now belongs to this thread.
         let (label, routine, argument) = unsafe {
-            let content = start.cast::<Start>().read();
-            libc::free(start);
+            let content = start.read();
+            libc::free(start.cast());
             content
         };
         LABEL.set(Some(label));
         routine(argument)
     }
 
-    // SAFETY: as in `open`. The block is the C library's, because a cell's allocator must not run before `routine`.
+    // SAFETY: the caller passes a thread's routine. The block is the C library's, because a cell's allocator must not run
+    // before that routine.
     unsafe {
-        let start = libc::malloc(size_of::<Start>());
-        if start.is_null() {
-            return libc::EAGAIN;
+        let start = libc::malloc(size_of::<Start>()).cast::<Start>();
+        if !start.is_null() {
+            let own = std::mem::transmute::<usize, Routine>(*routine);
+            start.write(((OBSERVER.wait().label)(), own, *argument));
+            (*routine, *argument) = (labelled as *const () as usize, start as usize);
         }
-        start.cast::<Start>().write(((OBSERVER.wait().label)(), routine, argument));
-
-        let error = CREATE.wait()(thread, attributes, labelled, start);
-        if error != 0 {
-            libc::free(start);
-        }
-        error
     }
-}
-
-/// For each function, its address and that of a stand-in, which first evaluates the expression.
-macro_rules! stand_ins {
-    ($($name:ident($($argument:ident: $of:ty),*) -> $result:ty = $first:expr;)*) => {[$({
-        static REAL: OnceLock<unsafe extern "C" fn($($of),*) -> $result> = OnceLock::new();
-        unsafe extern "C" fn stand_in($($argument: $of),*) -> $result {
-            // SAFETY: as in `open`.
-            unsafe {
-                $first;
-                REAL.wait()($($argument),*)
-            }
-        }
-        (*REAL.get_or_init(|| libc::$name) as usize, stand_in as *const () as usize)
-    }),*]};
-}
-
-/// The address of each function with an effect and that of its stand-in, for [`Image::redirect`](crate::Image::redirect).
-/// The stand-ins call the observer of the first call.
-pub fn reporting_effects(observer: Observer) -> Vec<(usize, usize)> {
-    use Effect::Other;
-    OBSERVER.get_or_init(|| observer);
-
-    let by_hand = [
-        (*OPEN.get_or_init(|| libc::open) as usize, open as *const () as usize),
-        (
-            *CREATE.get_or_init(|| libc::pthread_create) as usize,
-            create_thread as *const () as usize,
-        ),
-    ];
-    let files = stand_ins! {
-        fopen(path: Text, mode: Text) -> *mut libc::FILE =
-            uses(path, CStr::from_ptr(mode).to_bytes().iter().any(|it| b"wa+".contains(it)));
-        opendir(path: Text) -> *mut libc::DIR = uses(path, false);
-        statx(at: c_int, path: Text, flags: c_int, mask: c_uint, to: *mut libc::statx) -> c_int =
-            uses(path, false);
-        mkdir(path: Text, mode: mode_t) -> c_int = uses(path, true);
-        rename(from: Text, to: Text) -> c_int = { uses(from, true); uses(to, true) };
-        symlink(target: Text, path: Text) -> c_int = uses(path, true);
-        unlink(path: Text) -> c_int = uses(path, true);
-        link(from: Text, to: Text) -> c_int = uses(to, true);
-        mkdirat(at: c_int, path: Text, mode: mode_t) -> c_int = report(Other);
-        mkfifo(path: Text, mode: mode_t) -> c_int = report(Other);
-        renameat(at: c_int, from: Text, to_at: c_int, to: Text) -> c_int = report(Other);
-        symlinkat(target: Text, at: c_int, path: Text) -> c_int = report(Other);
-        linkat(at: c_int, from: Text, to_at: c_int, to: Text, flags: c_int) -> c_int = report(Other);
-        rmdir(path: Text) -> c_int = report(Other);
-        unlinkat(at: c_int, path: Text, flags: c_int) -> c_int = report(Other);
-        write(file: c_int, bytes: *const c_void, count: usize) -> isize = writes_to(file);
-        writev(file: c_int, parts: *const iovec, count: c_int) -> isize = writes_to(file);
-    };
-    // Most of these work on a file that was opened only for reading, which is no effect by itself.
-    let metadata = stand_ins! {
-        chmod(path: Text, mode: mode_t) -> c_int = report(Other);
-        fchmod(file: c_int, mode: mode_t) -> c_int = report(Other);
-        fchmodat(at: c_int, path: Text, mode: mode_t, flags: c_int) -> c_int = report(Other);
-
-        chown(path: Text, user: uid_t, group: gid_t) -> c_int = report(Other);
-        lchown(path: Text, user: uid_t, group: gid_t) -> c_int = report(Other);
-        fchown(file: c_int, user: uid_t, group: gid_t) -> c_int = report(Other);
-        fchownat(at: c_int, path: Text, user: uid_t, group: gid_t, flags: c_int) -> c_int = report(Other);
-
-        utime(path: Text, times: *const libc::utimbuf) -> c_int = report(Other);
-        utimes(path: Text, times: *const timeval) -> c_int = report(Other);
-        lutimes(path: Text, times: *const timeval) -> c_int = report(Other);
-        futimes(file: c_int, times: *const timeval) -> c_int = report(Other);
-        futimens(file: c_int, times: *const timespec) -> c_int = report(Other);
-        utimensat(at: c_int, path: Text, times: *const timespec, flags: c_int) -> c_int = report(Other);
-
-        truncate(path: Text, length: off_t) -> c_int = uses(path, true);
-        ftruncate(file: c_int, length: off_t) -> c_int = report(Other);
-        fallocate(file: c_int, mode: c_int, start: off_t, length: off_t) -> c_int = report(Other);
-        posix_fallocate(file: c_int, start: off_t, length: off_t) -> c_int = report(Other);
-
-        setxattr(path: Text, name: Text, value: *const c_void, size: usize, flags: c_int) -> c_int =
-            report(Other);
-        lsetxattr(path: Text, name: Text, value: *const c_void, size: usize, flags: c_int) -> c_int =
-            report(Other);
-        fsetxattr(file: c_int, name: Text, value: *const c_void, size: usize, flags: c_int) -> c_int =
-            report(Other);
-        removexattr(path: Text, name: Text) -> c_int = report(Other);
-        lremovexattr(path: Text, name: Text) -> c_int = report(Other);
-        fremovexattr(file: c_int, name: Text) -> c_int = report(Other);
-    };
-    let sockets = stand_ins! {
-        socket(domain: c_int, kind: c_int, protocol: c_int) -> c_int = report(Other);
-        accept4(socket: c_int, peer: *mut sockaddr, size: *mut socklen_t, flags: c_int) -> c_int =
-            report(Other);
-        recv(socket: c_int, bytes: *mut c_void, count: usize, flags: c_int) -> isize = report(Other);
-        recvfrom(
-            socket: c_int, bytes: *mut c_void, count: usize, flags: c_int,
-            peer: *mut sockaddr, size: *mut socklen_t
-        ) -> isize = report(Other);
-        send(socket: c_int, bytes: *const c_void, count: usize, flags: c_int) -> isize = report(Other);
-        sendmsg(socket: c_int, message: *const msghdr, flags: c_int) -> isize = report(Other);
-        sendto(
-            socket: c_int, bytes: *const c_void, count: usize, flags: c_int,
-            peer: *const sockaddr, size: socklen_t
-        ) -> isize = report(Other);
-    };
-    let programs = stand_ins! {
-        fork() -> c_int = report(Other);
-        system(command: Text) -> c_int = report(Other);
-        posix_spawnp(
-            process: *mut libc::pid_t, file: Text,
-            actions: *const libc::posix_spawn_file_actions_t, attributes: *const libc::posix_spawnattr_t,
-            arguments: *const *mut c_char, environment: *const *mut c_char
-        ) -> c_int = report(Other);
-    };
-    [&by_hand[..], &files, &metadata, &sockets, &programs].concat()
 }

@@ -23,7 +23,7 @@
 //! | crashes | [`on_crash`], [`on_exit`], [`is_first_thread`], [`calls`], [`library_of`] |
 //! | private files | [`private`], [`create_private_folder`], [`make_private`], [`remove_abandoned`] |
 //! | libraries | [`load`], [`Loaded`], [`Image`], [`symbol_at`], [`address_of`], [`unbuffer_c_output`] |
-//! | only on Linux | `random`, `reporting_effects`, `Joinable`, `threads`, `this_thread` |
+//! | only on Linux | `random`, `watch_effects`, `Joinable`, `threads`, `this_thread` |
 
 use std::ffi::{CStr, c_int, c_uint, c_void};
 use std::fs::{DirBuilder, File, OpenOptions, Permissions};
@@ -38,6 +38,8 @@ use std::ptr::null_mut;
 mod copies;
 #[cfg(target_os = "linux")]
 mod effects;
+#[cfg(target_os = "linux")]
+mod interpose;
 mod libraries;
 mod processes;
 mod redirect;
@@ -47,7 +49,7 @@ mod threads;
 
 pub use copies::{close_all_but, discard_output, fork, go_on_after_fork, wait_for};
 #[cfg(target_os = "linux")]
-pub use effects::{Effect, Observer, reporting_effects, thread_label};
+pub use effects::{Effect, Observer, thread_label, watch_effects};
 pub use libraries::{Loaded, address_of, load, symbol_at, unbuffer_c_output};
 pub use processes::{Lifeline, Process, children, end_this_with_parent, memory_of, processes};
 pub use redirect::Image;
@@ -59,6 +61,10 @@ pub use tokio::{
     net::{UnixListener, UnixStream},
     signal::unix::{Signal as Signals, SignalKind, signal as signals},
 };
+
+/// Whether this platform has the stand-ins that `watch_effects` needs.
+pub const CAN_WATCH_EFFECTS: bool =
+    cfg!(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64")));
 
 /// Sets the options so that only the owner can read and write a new file.
 pub fn private(options: &mut OpenOptions) -> &mut OpenOptions {
@@ -113,12 +119,6 @@ pub fn link(original: &Path, name: &Path) -> io::Result<()> {
 /// Creates a symbolic link through which any program reads its own standard input.
 pub fn link_to_standard_input(name: &Path) -> io::Result<()> {
     link(Path::new("/dev/stdin"), name)
-}
-
-/// Whether a Unix socket is stale: the file exists, but no process listens on it.
-pub fn is_deserted(socket: &Path) -> bool {
-    let tried = std::os::unix::net::UnixStream::connect(socket);
-    tried.is_err_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
 }
 
 /// The signals that Pillars sends.

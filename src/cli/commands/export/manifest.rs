@@ -74,7 +74,10 @@ impl Manifest {
                 _ => ("pillars-course", "src/library/pillars"),
             };
             let path = json!(root.join(folder).to_string_lossy());
-            text += &format!("pillars = {{ package = \"{package}\", path = {path} }}\n");
+            text += "# The feature gives hash maps the same order in every run. Remove it if their keys come from strangers.\n";
+            text += &format!(
+                "pillars = {{ package = \"{package}\", path = {path}, features = [\"notebook\"] }}\n"
+            );
             text += "\n# Simulations are slow without optimisation.\n[profile.dev.package]\n";
             for package in ["pillars-models"].iter().chain(&pillars_prebuild::MODELS) {
                 text += &format!(

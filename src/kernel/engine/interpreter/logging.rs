@@ -13,36 +13,56 @@ use pillars_jupyter::Cell;
 use std::collections::BTreeSet;
 
 impl Rust {
-    /// Whether the code of a program, or of the definitions that it needs, has this word.
-    fn mentions(&self, program: &Program, word: &str) -> bool {
-        has_word(&program.source.text, word)
-            || self.session.definitions.mention(&program.source.needs, word)
+    /// The code of a program, and of the definitions that it needs.
+    fn code_of<'a>(&'a self, program: &'a Program) -> impl Iterator<Item = &'a str> {
+        self.session.definitions.texts_of(&program.source.needs).chain([&*program.source.text])
     }
 
-    /// Whether a run has had an effect. Only on Linux does the process notice that by itself.
-    fn had_effects(&self, program: &Program, outcome: &Outcome) -> bool {
-        outcome.had_effects
-            || !cfg!(target_os = "linux") && EFFECTS.iter().any(|it| self.mentions(program, it))
+    fn mentions(&self, program: &Program, word: &str) -> bool {
+        self.code_of(program).any(|text| has_word(text, word))
+    }
+
+    fn uses_added_crate(&self, program: &Program) -> bool {
+        self.session.definitions.deps.imports().iter().any(|it| self.mentions(program, &it.name))
+    }
+
+    /// Whether a program may call code whose text the kernel does not have: an added crate, or a C library.
+    fn calls_foreign_code(&self, program: &Program) -> bool {
+        self.uses_added_crate(program) || self.code_of(program).any(names_foreign_function)
+    }
+
+    /// Why a program must not be repeated, as far as its text tells. This is only for effects that nobody watches.
+    fn judge_by_text(&self, program: &Program) -> Option<Replay> {
+        if self.watches_effects {
+            return None;
+        }
+        if EFFECTS.iter().any(|it| self.mentions(program, it)) {
+            return Some(Replay::HadEffects);
+        }
+        let is_foreign = self.calls_foreign_code(program)
+            || self.log.may_hold_foreign_code(&program.access.touched);
+        is_foreign.then_some(Replay::Unwatched)
     }
 
     /// Logs a run. The session is still as the run has found it.
     pub(super) fn log_run(&mut self, program: &Program, ended: &Ended, cell: &Cell, asked: Replay) {
         let outcome = &ended.outcome;
-        let had_effects = self.had_effects(program, outcome);
-        if had_effects || outcome.is_complete {
-            self.session.notebook.note_effects(had_effects);
+        let seen = outcome.had_effects.then_some(Replay::HadEffects);
+        let with_effects = seen.or_else(|| self.judge_by_text(program));
+        if with_effects.is_some() || outcome.is_complete {
+            self.session.notebook.note_effects(with_effects.is_some());
         }
         let replay = match asked {
             _ if ended.was_interrupted() => Replay::Never,
-            Replay::WithoutEffects if had_effects => Replay::HadEffects,
+            Replay::WithoutEffects => with_effects.unwrap_or(asked),
             asked => asked,
         };
 
-        // An added crate may have statics of its own.
-        let added = self.session.definitions.deps.imports();
-        let uses_added_crate = added.iter().any(|it| self.mentions(program, &it.name));
+        // Foreign code may have statics of its own.
+        let uses_added_crate = self.uses_added_crate(program);
+        let calls_foreign_code = self.calls_foreign_code(program);
         let mut access = program.access.clone();
-        access.touched.extend((program.has_statics || uses_added_crate).then(statics));
+        access.touched.extend((program.has_statics || calls_foreign_code).then(statics));
         let unextended = self.unextended(program, &access.touched);
         self.classify(program, uses_added_crate, &unextended);
 
@@ -58,6 +78,7 @@ impl Rust {
             library: program.library.clone(),
             needs: program.needs.clone(),
             uses_added_crate,
+            calls_foreign_code,
             origin: self.origin.clone(),
             answers: ended.answers.clone(),
             changed: access.touched.iter().filter(may_change).cloned().collect(),
@@ -125,19 +146,31 @@ impl Rust {
 
     /// Logs that the kernel has dropped these values. `is_harmless` tells that this has had no effect, and has not failed.
     pub(super) fn log_drops(&mut self, ids: Vec<Id>, is_harmless: bool) {
-        // Elsewhere, a replay cannot stop a destructor before its effect.
-        let is_harmless = is_harmless && cfg!(target_os = "linux");
+        // A replay cannot stop a destructor before an effect that nobody watches.
+        let is_harmless = is_harmless && self.watches_effects;
         for id in ids {
             let is_repeatable = is_harmless || !self.log.value(&id).has_destructor;
             self.log.events.push(Event::Drop { id, cell: self.cell_number, is_repeatable });
         }
     }
 
-    /// Logs a run that has crashed after an effect. It may have saved a value, whose destructor must not undo that.
-    pub(super) fn log_crash_after_effect(&mut self, program: &Program) {
+    /// Logs a run that has crashed. If it has had an effect, it may have saved a value, whose destructor must not undo that.
+    pub(super) fn log_crash(&mut self, program: &Program) {
+        let is_seen =
+            self.started.iter().any(|it| it.child.runs_with_effects().contains(&self.runs));
+        if !is_seen && self.judge_by_text(program).is_none() {
+            return;
+        }
+
         let touched = program.access.touched.iter();
         let saved = touched.filter(|id| self.log.value(id).has_destructor).cloned().collect();
         self.log_drops(saved, false);
         self.session.notebook.note_effects(true);
     }
+}
+
+/// Whether code has an `extern` block, or the type of a pointer to a C function.
+fn names_foreign_function(code: &str) -> bool {
+    let mut continuations = code.split("extern").skip(1).map(str::trim_start);
+    continuations.any(|rest| rest.starts_with(['"', '{']) || rest.starts_with("fn"))
 }

@@ -65,9 +65,10 @@ impl Rust {
         let excluded = Excluded { runs: starters.unwrap_or_default(), drops: BTreeSet::new() };
         let (ledger, done) = self.replay(&needed, excluded)?;
 
-        let had_effects = self.log.runs().filter(|run| run.replay == Replay::HadEffects);
-        let with_effects = had_effects.filter(|run| needed.contains(&run.number));
-        let with_effects = with_effects.map(|run| run.cell).collect();
+        let [with_effects, unwatched] = [Replay::HadEffects, Replay::Unwatched].map(|reason| {
+            let runs = self.log.runs().filter(|run| needed.contains(&run.number));
+            runs.filter(|run| run.replay == reason).map(|run| run.cell).collect()
+        });
         let before = self.session.names();
         self.session.lose(&|id| !ledger.present.contains(id));
         self.log.events = done;
@@ -85,6 +86,7 @@ impl Rust {
                 && ledger.doubts.contains_key(&statics()),
             repeated: self.log.runs().map(|run| run.cell).collect(),
             with_effects,
+            unwatched,
             was_interrupted: self.stopper.is_replay_interrupted(),
             took: begin.elapsed(),
         };

@@ -75,9 +75,7 @@ impl Rust {
             };
             let left =
                 first.filter(|file| !death.on_main_thread && !is_own(file) && !is_lent(file));
-            if self.started.iter().any(|it| it.child.runs_with_effects().contains(&self.runs)) {
-                self.log_crash_after_effect(program);
-            }
+            self.log_crash(program);
             self.died(&death, left, io)
         })
     }

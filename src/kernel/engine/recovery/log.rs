@@ -67,6 +67,8 @@ pub struct LoggedRun {
     pub needs: Vec<PathBuf>,
     /// Whether it may call a crate from `:dep`.
     pub uses_added_crate: bool,
+    /// Whether it may call such a crate or a C library.
+    pub calls_foreign_code: bool,
     /// The hash of the session's history up to this cell.
     pub origin: String,
     /// The user's answers to the cell's prompts.
@@ -91,6 +93,8 @@ pub enum Replay {
     Never,
     /// It skips the cell, which has had an effect.
     HadEffects,
+    /// It skips the cell, which may call foreign code on a platform where effects cannot be watched.
+    Unwatched,
 }
 
 impl Event {
@@ -177,6 +181,14 @@ impl Log {
     /// Whether these values may hold code from `library`.
     pub fn may_hold_code(&self, ids: &BTreeSet<Id>, library: &Path) -> bool {
         self.sources(ids).any(|run| run.loads(library))
+    }
+
+    /// Whether a replay may bring back these values with foreign code in them, such as a closure that calls an added crate.
+    /// Where effects cannot be watched, only a cell with `:repeat` can have put it there.
+    pub fn may_hold_foreign_code(&self, ids: &BTreeSet<Id>) -> bool {
+        let holders = ids.iter().filter(|id| !self.is_data(id)).cloned().collect();
+        self.sources(&holders)
+            .any(|run| run.calls_foreign_code && run.replay == Replay::WithEffects)
     }
 
     /// The quick builds whose code a program may run: its own, and those of the sources of its values.

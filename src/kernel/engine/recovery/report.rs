@@ -14,9 +14,10 @@ pub struct Report {
     pub back: BTreeMap<String, Option<Doubt>>,
     pub lost: BTreeSet<String>,
     pub statics_may_differ: bool,
-    /// The cells that ran again, and those that did not because of their effects.
+    /// The cells that ran again, and those that did not because they have had effects, or may have had some.
     pub repeated: BTreeSet<CellNumber>,
     pub with_effects: BTreeSet<CellNumber>,
+    pub unwatched: BTreeSet<CellNumber>,
     pub was_interrupted: bool,
     pub took: Duration,
 }
@@ -81,17 +82,22 @@ impl Report {
         })
     }
 
+    /// A clause for each reason why cells were left out, and how to have them repeated.
     fn effects(&self) -> Option<String> {
-        let (cells, they) = match self.with_effects.len() {
-            0 => return None,
-            1 => ("cell", "it"),
-            _ => ("cells", "they"),
+        const EFFECT: &str = "wrote a file, used a socket or started a program";
+        const UNWATCHED: &str = "may call an added crate or a C library, whose side effects the kernel cannot see on this system";
+
+        let clause = |(numbers, reason): (&BTreeSet<CellNumber>, &str)| {
+            let (cells, they) = match numbers.len() {
+                0 => return None,
+                1 => ("cell", "it"),
+                _ => ("cells", "they"),
+            };
+            let numbers = Vec::from_iter(numbers.iter().map(CellNumber::to_string)).join(", ");
+            Some(format!("{cells} {numbers} did not run again, because {they} {reason}; "))
         };
-        let numbers =
-            Vec::from_iter(self.with_effects.iter().map(CellNumber::to_string)).join(", ");
-        Some(format!(
-            "{cells} {numbers} did not run again, because {they} wrote a file, used a socket or started a program; \
-             `:repeat` on a cell's first line allows that"
-        ))
+        let reasons = [(&self.with_effects, EFFECT), (&self.unwatched, UNWATCHED)];
+        let clauses: String = reasons.into_iter().filter_map(clause).collect();
+        (!clauses.is_empty()).then(|| clauses + "`:repeat` on a cell's first line allows that")
     }
 }

@@ -1,5 +1,5 @@
-//! Loads compiled cells and redirects their calls: those that wait, print or have effects to stand-ins, and those of a quick build
-//! to its optimised build once the engine has made that.
+//! Loads compiled cells and redirects their calls: those that wait or print to stand-ins, and those of a quick build to its
+//! optimised build once the engine has made that.
 
 use pillars_ipc::Replacement;
 use pillars_models::tools::interrupt;
@@ -34,14 +34,6 @@ pub(crate) fn lock() -> MutexGuard<'static, Builds> {
 #[cfg(target_os = "linux")]
 pub(crate) fn use_stand_ins() {
     let mut builds = lock();
-    let effects = crate::effects::stand_ins().into_iter().collect();
-    // SAFETY: no library is ever unloaded, this thread holds the lock, and each stand-in does the work of its function.
-    unsafe {
-        let standard = pillars_unix::library_of(std::thread::sleep as *const () as usize);
-        let image = standard.and_then(|(path, _)| Image::of(Path::new(path.to_str().ok()?)));
-        image.inspect(|image| image.redirect(&effects));
-    }
-    builds.moved.extend(effects);
     builds.moved.extend(crate::waits::standard::stand_ins().into_iter().flatten());
     builds.moved.extend(crate::prints::stand_ins());
 }

@@ -38,9 +38,9 @@ thread_local! {
     static IS_OWN: Cell<bool> = const { Cell::new(false) };
 }
 
-/// The functions that cells call in place of those with effects.
+/// Begins to watch all code in this process, C libraries too.
 #[cfg(target_os = "linux")]
-pub(crate) fn stand_ins() -> Vec<(usize, usize)> {
+pub(crate) fn watch() {
     use pillars_unix::{Effect, Observer};
 
     /// The run for which this thread works. The simulations' pool of threads serves the current one.
@@ -65,7 +65,7 @@ pub(crate) fn stand_ins() -> Vec<(usize, usize)> {
         ORIGINALS.get_or_init(|| Originals(folder.into()));
     }
     PROCESS.store(std::process::id(), Relaxed);
-    pillars_unix::reporting_effects(Observer { report, label: owner })
+    pillars_unix::watch_effects(Observer { report, label: owner });
 }
 
 fn before_effect(run: u64, path: Option<&Path>) {

@@ -37,6 +37,7 @@ pub fn main() {
     cell::prepare();
     #[cfg(target_os = "linux")]
     {
+        effects::watch();
         builds::use_stand_ins();
         hash_keys::find();
     }
