@@ -8,12 +8,16 @@ import gzip
 import json
 import subprocess
 import sys
+import tempfile
+from pathlib import Path
 from typing import Any
 
 import nbformat
 from jupyter_client.manager import start_new_kernel
 
 from book import ROOT, boards
+from book.contents import published
+from book.public import PublicFiles
 
 IN_NODE = """
 const module = new WebAssembly.Module(require("fs").readFileSync(0));
@@ -48,12 +52,14 @@ def printed(client: Any, code: str) -> str:
     return "".join(texts)
 
 
-def main() -> None:
+def main(work: Path) -> None:
+    paths, courses = published(sorted(ROOT.glob("notebooks/0[5-7]*.ipynb")))
+    public = PublicFiles.write(courses, work)
     print(f"{'board':45} {'MB':>5} {'page, s':>8} {'kernel, s':>10} {'ratio':>6}")
-    for notebook in sorted(ROOT.glob("notebooks/0[5-7]*.ipynb")):
-        if not (module := boards.module_of(notebook)):
+    for notebook in paths.values():
+        if not (module := boards.module_of(notebook, public)):
             continue
-        source = boards.program_of(notebook, list(module.versions))["source"].split("#[cfg(target_family")[0]
+        source = boards.program_of(notebook, list(module.versions), public)["source"].split("#[cfg(target_family")[0]
         manager, client = start_new_kernel(kernel_name="pillars")
         try:
             printed(client, f":opt 2\n{source}")
@@ -73,6 +79,7 @@ def main() -> None:
 
 if __name__ == "__main__":
     try:
-        main()
+        with tempfile.TemporaryDirectory() as folder:
+            main(Path(folder))
     except boards.NoModule as why:
         sys.exit(f"there is nothing to measure, because {why}")

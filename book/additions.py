@@ -11,12 +11,12 @@ from typing import Any
 from docutils import nodes
 from pillars_kernel.lectures.cells import stated
 from pillars_kernel.lectures.edits import record_of, saved
-from pillars_kernel.lectures.private import public_cells
 from sphinx.util.osutil import relative_uri
 
 from book import boards, downloads, edits, questions, sources
 from book.contents import Page
 from book.folds import is_anchor, is_cell, lead, raw, wrap
+from book.public import PublicFiles
 
 NEEDS_KERNEL = '<p class="book-note">This exercise is checked by a kernel: <a href="#run-it">run the notebook</a>.</p>'
 RUN_INSTEAD = '<p class="book-note">To see what happens, <a href="#run-it">run the notebook</a>.</p>'
@@ -28,19 +28,19 @@ def setup(app: Any) -> dict[str, bool]:
 
 
 def add(app: Any, document: Any, name: str) -> None:
-    book = app.config.book
-    if name == "index" and (page := sources.shown_chapter(book)):
+    book, public = app.config.book, app.config.public
+    if name == "index" and (page := sources.shown_chapter(book, public)):
         for marker, shown in sources.SHOWN_CELLS.items():
             place = next(it for it in document.findall(nodes.raw) if marker in it.astext())
-            cell = next(it for it in sources.read(page.source).cells if it.id == shown)
+            cell = next(it for it in sources.read(page, public).cells if it.id == shown)
             record = edits.shown([it for it in cell.outputs if not boards.is_placeholder(it)])
             place.replace_self(raw(f"{board(app, page, cell, name)}{record}</div>"))
     elif (page := book.pages.get(name)) in book.notebooks:
-        notebook = sources.read(page.source)
-        cells = {cell.id: cell for cell in public_cells(notebook.cells) if "id" in cell}
+        notebook = sources.read(page, public)
+        cells = {cell.id: cell for cell in notebook.cells}
         for anchor, blocks in blocks_of_cells(document):
             add_to_cell(app, page, notebook, cells[html.unescape(anchor.astext().split('"')[1])[8:]], blocks)
-        downloads.write(page, Path(app.outdir))
+        downloads.write(page, public, Path(app.outdir))
 
 
 def blocks_of_cells(document: Any) -> list[tuple[Any, list[Any]]]:
@@ -80,9 +80,7 @@ def insert_after(block: Any, markup: str) -> None:
 
 
 def switch(app: Any, page: Page, notebook: Any, edit: Any, cell: str, number: int) -> str:
-    title, records = app.env.titles[page.name].astext(), saved(page.source, notebook)
-    if edits.shows_private_notes(edit, notebook, records):
-        return RUN_INSTEAD
+    title, records = app.env.titles[page.name].astext(), saved(app.config.public.version_of(page.source), notebook)
     text = edits.page(edit, notebook, records, title)
     if text is None:
         tell(f"{page.source}: the outputs of its edits are missing or out of date; `pillars accept` saves them")
@@ -93,9 +91,9 @@ def switch(app: Any, page: Page, notebook: Any, edit: Any, cell: str, number: in
 
 
 @functools.cache
-def module_or_reason(notebook: Path) -> boards.Module | str:
+def module_or_reason(notebook: Path, public: PublicFiles) -> boards.Module | str:
     try:
-        return boards.module_of(notebook) or "it is not saved"
+        return boards.module_of(notebook, public) or "it is not saved"
     except boards.NoModule as why:
         tell(f"{notebook}: its boards cannot be played, because {why}")
         return str(why)
@@ -103,11 +101,11 @@ def module_or_reason(notebook: Path) -> boards.Module | str:
 
 def board(app: Any, page: Page, cell: Any, shown_in: str) -> str:
     """The start of the element around the saved run of a board or a live view."""
-    module = module_or_reason(page.source)
+    module = module_or_reason(page.source, app.config.public)
     if isinstance(module, str) and boards.is_live_view(cell):
         return f'<p class="book-note">This is a recorded run, because {module}. It is live in a notebook.</p><div>'
     if isinstance(module, str):
-        run = recorded_run(page, cell.id)
+        run = recorded_run(page, app.config.public, cell.id)
         note = f"This board shows {'a recorded run' if run else 'its saved state'}, because {module}."
         return f'<p class="book-note">{note} It plays in a notebook.</p>{run}<div{" hidden" if run else ""}>'
     name = f"boards/{module.file.name}"
@@ -120,12 +118,11 @@ def board(app: Any, page: Page, cell: Any, shown_in: str) -> str:
     return f'<div class="book-board" data-board="{html.escape(json.dumps(setting))}">{note}'
 
 
-def recorded_run(page: Page, cell: str) -> str:
+def recorded_run(page: Page, public: PublicFiles, cell: str) -> str:
     """The outputs of the edit that replaces this board by a run, if there is one."""
-    notebook = sources.read(page.source)
-    proposed = [edit for it in notebook.cells if it.get("id") == cell for edit in stated(it, "edits")]
-    proposed = [it for it in proposed if not edits.shows_private_notes(it, notebook, saved(page.source, notebook))]
-    records = [record_of(it, saved(page.source, notebook)) for it in proposed if it.get("record")]
+    notebook = sources.read(page, public)
+    proposed = [edit for it in notebook.cells if it.id == cell for edit in stated(it, "edits") if edit.get("record")]
+    records = [record_of(it, saved(public.version_of(page.source), notebook)) for it in proposed]
     return "".join(edits.shown(it["outputs"]) for record in records if record for it in record["cells"])
 
 

@@ -2,7 +2,6 @@
 an edited notebook never finds an old one. `python3 -m book.boards DIR [NOTEBOOK ...]` makes those of the chapters and
 of the named notebooks, for the wheels."""
 
-import contextlib
 import functools
 import gzip
 import hashlib
@@ -17,11 +16,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from pillars_kernel.lectures import references
 from pillars_kernel.lectures.check import Node
-from pillars_kernel.lectures.edits import with_public_edits
 
 from book import IS_CHECKOUT, ROOT, BookError
-from book.contents import is_left_out, loaded_files
+from book.contents import published
+from book.public import PublicFiles, loaded_files
 
 TARGET = "wasm32-unknown-unknown"
 SHIPPED = ROOT / "book/modules"
@@ -52,24 +52,24 @@ def is_live_view(cell: Any) -> bool:
     return OF_LIVE_VIEW in map(text_of, cell.outputs)
 
 
-def module_of(notebook: Path) -> Module | None:
-    """The module of a notebook, if it has boards. It is compiled, from public code only, unless shipped or cached."""
-    whole = json.loads(notebook.read_text("utf-8"), object_hook=Node)
-    cells = with_public_edits(whole.cells)
-    boards = [at for at, it in enumerate(cells) if "id" in it and any(map(is_placeholder, it.get("outputs", [])))]
+def module_of(notebook: Path, public: PublicFiles) -> Module | None:
+    """The module of a notebook, if it has boards. It is compiled, from public files only, unless shipped or cached."""
+    cells = json.loads(public.version_of(notebook).read_text("utf-8"), object_hook=Node).cells
+    boards = [at for at, it in enumerate(cells) if any(map(is_placeholder, it.get("outputs", [])))]
     if not boards:
         return None
     code = [(it.get("id"), "".join(it["source"])) for it in cells[: boards[-1] + 1] if it["cell_type"] == "code"]
     edits = [it["metadata"]["pillars"].get("edits") for it in cells if isinstance(it["metadata"].get("pillars"), dict)]
     files = [file for _, source in code for file in loaded_files(source, notebook.parent)]
-    if any(map(is_left_out, files)):
+    # An absolute path would lead to the original.
+    names = [name for _, source in code for name in references.loaded(source)]
+    if not all(map(public.has, files)) or any(map(os.path.isabs, names)):
         raise NoModule("its code loads a file that is not published")
-    loaded = [file.read_bytes().hex() for file in files]
+    loaded = [public.version_of(file).read_bytes().hex() for file in files]
     made_from = json.dumps([hash_of_library(), code, loaded, boards, [*filter(None, edits)]], sort_keys=True)
     name = f"{hashlib.sha256(made_from.encode()).hexdigest()[:20]}.bin"
     file = SHIPPED / name if (SHIPPED / name).is_file() else cache() / name
     if not file.is_file():
-        public = None if cells == whole.cells else {**whole, "cells": cells}
         compile_boards(notebook, [cells[at]["id"] for at in boards], file, public)
     return Module(file, json.loads(file.with_suffix(".json").read_text("utf-8")))
 
@@ -135,26 +135,18 @@ def library() -> list[str]:
     return [f"--extern=pillars={own}", *sorted({f"-Ldependency={file.parent}" for file in files})]
 
 
-def program_of(notebook: Path, boards: list[str], public: Any = None) -> Any:
-    """The program of the boards. If the notebook has private parts, `public` is the rest of it."""
+def program_of(notebook: Path, boards: list[str], public: PublicFiles) -> Any:
     own = os.environ.get("PILLARS_PROGRAM")
     pillars = [own] if own else ["cargo", "run", "--quiet", "--locked", "--"]
-    with contextlib.ExitStack() as stack:
-        file = notebook
-        if public:
-            # The copy lies beside the notebook, because the paths of `:load` start there.
-            copy = stack.enter_context(tempfile.NamedTemporaryFile(prefix=".", suffix=".ipynb", dir=notebook.parent))
-            file = Path(copy.name)
-            file.write_text(json.dumps(public), "utf-8")
-        command = [*pillars, "export", str(file), f"--boards={','.join(boards)}"]
-        exported = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    command = [*pillars, "export", str(public.version_of(notebook)), f"--boards={','.join(boards)}"]
+    exported = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     if exported.returncode != 0:
-        print(f"{notebook}: WARNING: {exported.stderr.strip().replace(file.name, notebook.name)}", file=sys.stderr)
+        print(f"{notebook}: WARNING: {exported.stderr.strip().replace(str(public.folder), '')}", file=sys.stderr)
         raise NoModule("its code needs a kernel")
     return json.loads(exported.stdout)
 
 
-def compile_boards(notebook: Path, boards: list[str], file: Path, public: Any) -> None:
+def compile_boards(notebook: Path, boards: list[str], file: Path, public: PublicFiles) -> None:
     if not has_toolchain():
         raise NoModule("this book was built without Rust for WebAssembly")
     program, dependencies = program_of(notebook, boards, public), library()
@@ -185,9 +177,12 @@ def compile_boards(notebook: Path, boards: list[str], file: Path, public: Any) -
 def main(folder: Path, *notebooks: Path) -> None:
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
-    for module in filter(None, map(module_of, [*sorted(ROOT.glob("notebooks/*.ipynb")), *notebooks])):
-        for file in (module.file, module.file.with_suffix(".json")):
-            shutil.copy(file, folder)
+    with tempfile.TemporaryDirectory() as work:
+        paths, courses = published([ROOT / "notebooks", *notebooks])
+        public = PublicFiles.write(courses, Path(work))
+        for module in filter(None, (module_of(notebook, public) for notebook in paths.values())):
+            for file in (module.file, module.file.with_suffix(".json")):
+                shutil.copy(file, folder)
 
 
 if __name__ == "__main__":

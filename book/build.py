@@ -13,9 +13,8 @@ from book import IS_CHECKOUT, ROOT, BookError, output, tools
 DETAILS = """
 What is published:
   The book consists of static files, and includes the guides, an index of the
-  terms in italics, and a search. Answers are folded. Drafts, private notes and
-  cells with the tag "notebook-only" are left out, and a notebook with the
-  solutions of an assignment or of the project is refused.
+  terms in italics, and a search. Answers are folded, and cells with the tag
+  "notebook-only" are only in the download.
 
   If you name notebooks, links to other notebooks become plain text, and linked
   files beside your notebooks are published with them. In a course repository,
@@ -33,6 +32,26 @@ What is published:
   itself, adds the API reference, and writes to target/book. The workflow
   book.yml publishes that book on GitHub Pages, once you have chosen GitHub
   Actions as the source under Settings, Pages.
+
+What is withheld:
+  The pages, downloads, linked files, slides, boards and course.zip are all made
+  from one public version of the course. `pillars slides`, `pillars handout` and
+  `pillars update --from` use it too. It has none of the following:
+
+  - private notes (see `pillars slides --help`), also in shared and linked
+    files; a file that is neither Rust nor plain text nor Markdown is withheld
+    as a whole if it has such a note
+  - cells with the tag "private", "solution" or "remove-cell"
+  - the code of cells with the tag "remove-input", and the outputs of cells with
+    the tag "remove-output"
+  - your saved moves and answers
+  - hidden files, folders named "drafts", and the files in .pillarsignore
+  - folders named "exercises", "solution", "solutions" or "solved", and courses
+    for homework
+  - any notebook or file with a marker such as BEGIN SOLUTION
+  - symbolic links that lead out of the course
+
+  The build names the notebooks and the linked files that it withholds.
 
 Boards and live views:
   The code of a board, from play(), is compiled to WebAssembly, loaded on the
@@ -56,7 +75,7 @@ Boards and live views:
   own cell, and the statements that create its variables. It has these limits:
 
   - It cannot be played if it needs private code, or if its notebook loads a
-    withheld file (a draft, or a file in .pillarsignore) above it.
+    file above it that is not published.
   - Its code must not read files or clocks, draw figures, or need a crate from
     :dep.
   - If a handler can panic in the next step, the move that leads there is
@@ -99,7 +118,7 @@ def arguments() -> argparse.Namespace:
     add("--output", type=Path, default=usual, metavar="DIR", help=where)
     add("--slides", action="store_true", help="also publish each notebook as slides")
     add("--no-guides", action="store_true", help="leave out the introduction to Pillars, its guides and API reference")
-    add("--list", action="store_true", help="build nothing, and print the notebooks that are not drafts")
+    add("--list", action="store_true", help="build nothing, and print the notebooks that would be published")
     add(
         "--repository", metavar="URL", help="link to our source files at https://HOST/REPO/blob/main instead of copying"
     )
@@ -113,10 +132,12 @@ def build(asked: argparse.Namespace) -> None:
     from book import contents
 
     if asked.list:
-        whole = [] if asked.notebooks else contents.book(None, [], None, has_guides=False).notebooks
-        print(*contents.published(asked.notebooks), *(page.source for page in whole), sep="\n")
+        if asked.notebooks:
+            print(*contents.published(asked.notebooks)[0], sep="\n")
+        else:
+            print(*(page.source for page in contents.book(None, [], None, has_guides=False)[0].notebooks), sep="\n")
         return
-    book = contents.book(asked.title, asked.notebooks, asked.repository, has_guides=not asked.no_guides)
+    book, courses = contents.book(asked.title, asked.notebooks, asked.repository, has_guides=not asked.no_guides)
     book.has_slides = asked.slides
     book.has_api = bool(asked.api) or (IS_CHECKOUT and not asked.no_api and not asked.no_guides)
     output.check(asked.output)
@@ -131,7 +152,7 @@ def build(asked: argparse.Namespace) -> None:
 
     api = (asked.api or tools.document_api()) if book.has_api else None
     with tempfile.TemporaryDirectory(prefix="book-") as work:
-        output.replace(asked.output, website.make(book, api, Path(work).resolve()))
+        output.replace(asked.output, website.make(book, courses, api, Path(work).resolve()))
     print(f"The book is ready: open {asked.output / 'index.html'}")
 
 

@@ -1,22 +1,19 @@
 """Which pages a book has. docs/chapters.md gives the chapters and their weeks, and the README the guides."""
 
-import json
 import re
 import sys
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from pillars_kernel.lectures.course import Course, course_of
-from pillars_kernel.lectures.withheld import is_withheld
+from pillars_kernel.lectures.public_course import PublicCourse, public_courses
 
 from book import ROOT, BookError
 
-SOLUTIONS = [ROOT / folder for folder in ("notebooks/exercises", "notebooks/store/solved", "tests")]
 PART = re.compile(r"\| \*\*(.+?)\*\* \|")
 CHAPTER = re.compile(r"\| \[(.+?)\]\(\.\./(notebooks/[^)#]+\.ipynb)\)( ◇)? \| (.*?) ?\|")
 GUIDE = re.compile(r"\| \[(.+?)\]\(([^)#]+)\.md\) \|")
 ARCHIVE = "course.zip"
-WHY_LEFT_OUT = "it is in a folder `drafts`, listed in .pillarsignore, or hidden"
 
 
 @dataclass(frozen=True)
@@ -58,23 +55,30 @@ class Book:
         return {page.name: page for page in [*self.notebooks, *self.guides]}
 
 
-def book(title: str | None, chosen: list[Path], repository: str | None, has_guides: bool) -> Book:
+def book(
+    title: str | None, chosen: list[Path], repository: str | None, has_guides: bool
+) -> tuple[Book, list[PublicCourse]]:
+    """The book, and the public versions of the courses that its notebooks belong to."""
     if title is not None and not title.strip():
         raise BookError("the title is empty: give --title some words")
     if repository is not None and not re.match(r"https?://\S+\Z", repository):
         raise BookError(f"{repository!r} is no web address: give --repository one that begins with https://")
-    readme = (ROOT / "README.md").read_text("utf-8")
-    parts = course((ROOT / "docs/chapters.md").read_text("utf-8"))
-    files = published(chosen)
-    if files:
-        parts = [Part("Chapters", renamed(selection(files, [page for part in parts for page in part.pages])))]
 
-    own = None if has_guides else next(filter(None, map(course_of, files)), None)
+    parts = course((ROOT / "docs/chapters.md").read_text("utf-8"))
+    ours = [page for part in parts for page in part.pages]
+    paths, courses = published(chosen or [page.source for page in ours])
+    files = list(dict.fromkeys(paths.values()))
+    if chosen:
+        parts = [Part("Chapters", renamed(selection(files, ours)))]
+    else:
+        parts = [
+            Part(part.title, pages) for part in parts if (pages := [it for it in part.pages if it.source in files])
+        ]
+
+    own = next(filter(None, map(course_of, files)), None) if chosen and not has_guides else None
     title = title or (own.title if own else "Pillars")
-    made = Book(" ".join(title.split()), parts, manual(readme) if has_guides else [], repository, course=own)
-    for page in made.notebooks:
-        check_notebook(page.source)
-    return made
+    guides = manual((ROOT / "README.md").read_text("utf-8")) if has_guides else []
+    return Book(" ".join(title.split()), parts, guides, repository, course=own), courses
 
 
 def course(table: str) -> list[Part]:
@@ -110,34 +114,29 @@ def manual(readme: str) -> list[Part]:
     return [*parts, others]
 
 
-def is_left_out(path: Path) -> bool:
-    # A backup of `pillars update` can look like a course of its own.
-    return ".pillars-updates" in path.resolve().parts or is_withheld(path)
+def published(chosen: list[Path]) -> tuple[dict[Path, Path], list[PublicCourse]]:
+    """The absolute path of each chosen notebook that is public, and their courses. The others are named."""
+    found = public_courses([file for path in chosen for file in notebooks_in(path)])
+    paths = {file: path for file, (path, course) in found.items() if path in course.notebooks}
+    left_out = [f"{it} is left out: {course.reasons[path]}" for it, (path, course) in found.items() if it not in paths]
+    if not paths:
+        raise BookError(f"no notebook can be published, and {left_out[0]}")
 
-
-def published(chosen: list[Path]) -> list[Path]:
-    """The chosen notebooks without the drafts, which it names for the lecturer."""
-    files = []
-    for file in (file for path in chosen for file in notebooks_in(path)):
-        if is_left_out(file):
-            print(f"{file} is left out: {WHY_LEFT_OUT}", file=sys.stderr)
-        else:
-            files.append(file)
-    if chosen and not files:
-        raise BookError("every notebook is left out: move one out of `drafts`, or remove its line from .pillarsignore")
-    return files
+    for sentence in left_out:
+        print(sentence, file=sys.stderr)
+    return paths, list(dict.fromkeys(course for _, course in found.values()))
 
 
 def selection(files: list[Path], known: list[Page]) -> list[Page]:
     """The pages, under names that none of the `known` pages has."""
     pages: dict[Path, Page] = {}
     by_source = {page.source: page for page in known}
-    for file in map(Path.resolve, files):
+    for file in files:
         taken = {page.name.lower() for page in [*known, *pages.values()]}
         name = own_name(file)
         while name.lower() in taken:
             name += "-2"
-        pages.setdefault(file, by_source.get(file, Page(file, name)))
+        pages.setdefault(file.resolve(), by_source.get(file, Page(file, name)))
     return list(pages.values())
 
 
@@ -169,23 +168,3 @@ def notebooks_in(path: Path) -> list[Path]:
     if not (found := sorted(path.glob("[!.]*.ipynb"))):
         raise BookError(f"{path} has no notebooks: name the folder that they are in")
     return found
-
-
-def loaded_files(code: str, folder: Path) -> list[Path]:
-    """The existing files that the `:load` lines of this code name."""
-    names = re.findall(r"^[ \t]*:load (.+)", code, re.MULTILINE)
-    return sorted(filter(Path.is_file, {(folder / name.strip().strip('"')).resolve() for name in names}))
-
-
-def is_solution(path: Path) -> bool:
-    return any(map(path.is_relative_to, SOLUTIONS))
-
-
-def check_notebook(file: Path) -> None:
-    try:
-        notebook = json.loads(file.read_text("utf-8"))
-        sources = ["".join(cell["source"]) for cell in notebook["cells"]]
-    except (ValueError, KeyError, TypeError) as error:
-        raise BookError(f"{file} is not a Jupyter notebook: leave it out, or save it again in JupyterLab") from error
-    if is_solution(file) or any(re.search(r"^\W*BEGIN (SOLUTION|HIDDEN TESTS)", it, re.MULTILINE) for it in sources):
-        raise BookError(f"{file} has solutions, which a book does not publish: leave it out")

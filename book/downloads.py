@@ -5,52 +5,41 @@ from pathlib import Path
 from typing import Any
 
 import nbformat
-from pillars_kernel.lectures.cells import stated
-from pillars_kernel.lectures.edits import with_public_edits
-from pillars_kernel.lectures.private import public_slide
+from pillars_kernel.lectures.private import tags_of
 from pillars_kernel.lectures.script import DECK
-from pillars_kernel.lectures.ties import updated
-from pillars_kernel.lectures.unplayed import STATE
 
 from book import sources
-from book.contents import Page, is_left_out, loaded_files
+from book.contents import Page
+from book.public import PublicFiles, loaded_files
 
 
-def for_download(notebook: Any) -> Any:
-    """The notebook without its outputs, the author's moves and answers, and the cells whose code the page leaves out."""
-    hidden = {"remove-cell", "remove-input", "remove_cell", "remove_input"}
-    for cell in notebook.cells:
-        if cell.cell_type == "markdown":
-            cell.source = updated(cell.source, notebook.cells).source
-    public = with_public_edits(notebook.cells)
-    notebook.cells = [cell for cell in public if not hidden & set(cell.metadata.get("tags", []))]
+def for_download(page: Page, public: PublicFiles) -> Any:
+    """The public notebook without its outputs. Nothing is left of a cell whose code is removed."""
+    notebook = sources.read(page, public)
+    notebook.cells = [cell for cell in notebook.cells if "remove-input" not in tags_of(cell)]
     notebook.metadata.pop(DECK, None)
-    for cell in notebook.cells:
-        cell.metadata.pop(STATE, None)
-        if cell.cell_type == "code":
-            cell.update(outputs=[], execution_count=None)
-        for slide in (it for it in stated(cell, "slides") if isinstance(it, dict)):
-            slide.update(public_slide(slide))
+    for cell in (cell for cell in notebook.cells if cell.cell_type == "code"):
+        cell.outputs = []
     return notebook
 
 
-def companions(page: Page) -> list[Path]:
-    """A lecturer's notebook may load a solution, so of its files only those in the folder `shared` are published."""
-    folder, cells = page.source.parent.resolve(), for_download(sources.read(page.source)).cells
-    code = "\n".join(cell.source for cell in cells if cell.cell_type == "code")
-    files = [file for file in loaded_files(code, folder) if file.is_relative_to(folder / "shared")]
+def companions(page: Page, public: PublicFiles) -> list[Path]:
+    """The shared files that the notebook loads, and for one of our chapters its data."""
+    folder = public.version_of(page.source).parent
+    code = "\n".join(cell.source for cell in for_download(page, public).cells if cell.cell_type == "code")
+    files = [file for file in loaded_files(code, folder) if file.is_relative_to(folder / "shared") and file.is_file()]
     if page.label:
         files += [file for file in sorted(folder.glob("data/*/*")) if f"data/{file.parent.name}" in code]
-    return [file for file in files if not is_left_out(file)]
+    return files
 
 
-def write(page: Page, site: Path) -> None:
-    text, file = nbformat.writes(for_download(sources.read(page.source))), site / f"{page.name}.ipynb"
+def write(page: Page, public: PublicFiles, site: Path) -> None:
+    file = site / f"{page.name}.ipynb"
     file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_text(text, "utf-8")
+    file.write_text(nbformat.writes(for_download(page, public)), "utf-8")
 
-    if others := companions(page):
+    if others := companions(page, public):
         with zipfile.ZipFile(file.with_suffix(".zip"), "w", zipfile.ZIP_DEFLATED, strict_timestamps=False) as archive:
             archive.write(file, page.source.name)
             for other in others:
-                archive.write(other, other.relative_to(page.source.parent.resolve()))
+                archive.write(other, other.relative_to(public.version_of(page.source).parent))

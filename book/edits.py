@@ -7,19 +7,10 @@ from typing import Any
 
 import jinja2
 from pillars_kernel.lectures.edits import record_of
-from pillars_kernel.lectures.private import public_cells
 
 from book import ROOT
 
 TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(ROOT / "book/templates"), autoescape=True)
-
-
-def shows_private_notes(edit: Any, notebook: Any, records: list[Any]) -> bool:
-    """Whether the edit changes or runs a cell that is not public as a whole."""
-    public = {cell.get("id"): cell.source for cell in public_cells(notebook.cells)}
-    private = {cell.get("id") for cell in notebook.cells if public.get(cell.get("id")) != cell.source}
-    record = record_of(edit, records) or {"cells": []}
-    return not private.isdisjoint([edit.get("cell"), *(it["id"] for it in record["cells"])])
 
 
 def page(edit: Any, notebook: Any, records: list[Any], title: str) -> str | None:

@@ -1,18 +1,19 @@
 """A Sphinx extension that turns links between files, as Jupyter and GitHub follow them, into links between pages."""
 
 import os
-import shutil
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote, unquote, urlsplit
 
 from docutils import nodes
-from pillars_kernel.lectures.markers import marker_in_text
+from pillars_kernel.lectures.public_course import joined
+from pillars_kernel.lectures.public_file import Withheld, public_content
+from pillars_kernel.lectures.withheld import NOTEBOOKS, why_withheld
 from sphinx.util import logging
 from sphinx.util.osutil import relative_uri
 
 from book import IS_CHECKOUT, ROOT
-from book.contents import ARCHIVE, WHY_LEFT_OUT, Book, is_left_out, is_solution
+from book.contents import ARCHIVE, Book
 
 log = logging.getLogger(__name__)
 
@@ -36,14 +37,16 @@ def is_relative(address: str) -> bool:
 
 
 def find_images(app: Any, document: Any) -> None:
-    book, name = app.config.book, app.env.docname
+    book, public, name = app.config.book, app.config.public, app.env.docname
     for image in [it for it in document.findall(nodes.image) if is_relative(it["uri"])]:
-        file = folder_of(book, name) / unquote(image["uri"])
-        if not is_ours(book, name) and is_left_out(file):
-            log.warning(f"the picture {image['uri']} is left out: {WHY_LEFT_OUT}", location=name)
+        file = joined(folder_of(book, name), unquote(image["uri"]))
+        if public.has(file):
+            file = public.version_of(file)
+        elif file.exists() and not is_manual(book, name):
+            log.warning(f"the picture {image['uri']} is left out: {public.why_withheld(file)}", location=name)
             image.parent.replace(image, nodes.inline("", image.get("alt", ""), classes=["book-absent"]))
-        else:
-            image["uri"] = os.path.relpath(file, (app.srcdir / name).parent)
+            continue
+        image["uri"] = os.path.relpath(file, (app.srcdir / name).parent)
 
 
 def note_cells(app: Any, document: Any) -> None:
@@ -66,8 +69,8 @@ def address_of(app: Any, name: str, written: str) -> str | None:
     """Where a link on the page `name` leads in the book; nowhere if the book has left its target out."""
     book: Book = app.config.book
     parts = urlsplit(written)
-    target = (folder_of(book, name) / unquote(parts.path)).resolve()
-    page = next((page.name for page in book.pages.values() if page.source == target), None) if parts.path else name
+    target = joined(folder_of(book, name), unquote(parts.path))
+    page = page_of(book, target) if parts.path else name
     if book.course and not page:
         if target == book.course.folder / ARCHIVE:
             return str(relative_uri(f"{name}.html", ARCHIVE))
@@ -83,35 +86,50 @@ def address_of(app: Any, name: str, written: str) -> str | None:
         if not is_expected:
             log.warning(f"the link {written} leads to no file, so it is shown as text", location=name)
         return None
+    return file_address(app, name, written, target)
+
+
+def page_of(book: Book, file: Path) -> str | None:
+    real = file.resolve()
+    return next((page.name for page in book.pages.values() if page.source in (file, real)), None)
+
+
+def file_address(app: Any, name: str, written: str, file: Path) -> str | None:
+    """Publishes a linked file, unless it is withheld or the book links to our repository instead."""
+    book, public = app.config.book, app.config.public
     # Of a lecturer's files, only those beside or below the notebook are published.
     base = ROOT if is_ours(book, name) else folder_of(book, name)
-    if not target.is_relative_to(base):
+    if not file.is_relative_to(base) or not file.resolve().is_relative_to(base.resolve()):
         return None
-    if not is_ours(book, name) and is_left_out(folder_of(book, name) / unquote(parts.path)):
-        log.warning(f"the link {written} is shown as text, because its file is left out", location=name)
-        return None
-    if has_private_notes(target):
-        log.warning(f"the link {written} leads to private notes, so it is shown as text", location=name)
-        return None
-    path = target.relative_to(base).as_posix()
+    path = file.relative_to(base).as_posix()
     if book.repository and base == ROOT:
         return f"{book.repository.rstrip('/')}/{quote(path)}"
-    if target.is_dir() or target.suffix == ".ipynb" or is_solution(target):
+
+    content = public.version_of(file).read_bytes() if public.has(file) else None
+    if content is None and is_manual(book, name):
+        content = source_of_pillars(file)
+    elif content is None and not is_ours(book, name) and file in public.reasons:
+        log.warning(f"the link {written} is shown as text: {public.why_withheld(file)}", location=name)
+    if content is None or file.suffix == ".ipynb":
         return None
+
     # Browsers show a text file, but download a source file. GitHub Pages leaves out names that begin with a dot.
     copy = (f"files/{path}.txt" if base == ROOT else f"files/{name}/{path}").replace("/.", "/_")
     (app.outdir / copy).parent.mkdir(parents=True, exist_ok=True)
-    shutil.copyfile(target, app.outdir / copy)
+    (app.outdir / copy).write_bytes(content)
     return quote(relative_uri(f"{name}.html", copy))
 
 
-def has_private_notes(file: Path) -> bool:
-    # Our own guide explains private notes under that heading.
-    if file.suffix.lower() == ".md" and file.is_file() and file.parent != ROOT / "docs":
-        content = file.read_bytes()
-        encoding = "utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
-        return marker_in_text(content.decode(encoding, "replace")) is not None
-    return file.name.endswith(".private.slides.html")
+def source_of_pillars(file: Path) -> bytes | None:
+    """A file to which our manual links. The tests have the solutions of the exercises."""
+    if not file.is_file() or file.is_relative_to(ROOT / "tests"):
+        return None
+    if not file.is_relative_to(ROOT / NOTEBOOKS):
+        return file.read_bytes()
+    try:
+        return None if why_withheld(file, ROOT) else public_content(file)
+    except Withheld:
+        return None
 
 
 def is_ours(book: Book, name: str) -> bool:
@@ -120,6 +138,10 @@ def is_ours(book: Book, name: str) -> bool:
     if page is None:
         return not (name == "index" and book.course)
     return page in book.guides or bool(page.label)
+
+
+def is_manual(book: Book, name: str) -> bool:
+    return is_ours(book, name) and book.pages.get(name) not in book.notebooks
 
 
 def anchor_of(env: Any, page: str, fragment: str) -> str:

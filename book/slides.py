@@ -6,7 +6,6 @@ from typing import Any
 
 from pillars_kernel.lectures.exporters import Slides
 
-from book.contents import is_left_out
 from book.links import address_of, is_relative
 
 LINK = re.compile(r'<a href="([^"#][^"]*)"')
@@ -22,7 +21,7 @@ def write(app: Any, error: Exception | None) -> None:
         return
     exporter = Slides()
     for page in app.config.book.notebooks:
-        resources = {"course": None if page.label else app.config.book.course, "is_left_out": is_left_out}
+        resources = {"course": None if page.label else app.config.book.course, "public": app.config.public.sources}
         slides, _ = exporter.from_filename(str(page.source), resources)
         (app.outdir / f"{page.name}.slides.html").write_text(with_links_of_book(app, page.name, slides), "utf-8")
 

@@ -10,12 +10,13 @@ from typing import Any
 
 import jinja2
 import nbformat
-from pillars_kernel.lectures.private import public_cells
+from pillars_kernel.lectures.private import tags_of
 from pillars_kernel.lectures.ties import with_numbers
 
 from book import ROOT, BookError, first_page
 from book.boards import is_placeholder
 from book.contents import Book, Page
+from book.public import PublicFiles
 
 # The text of a lecturer's README, which templates/index.md.j2 includes.
 INTRODUCTION = "introduction.txt"
@@ -24,7 +25,7 @@ SHOWN = ROOT / "notebooks/06-cap.ipynb"
 SHOWN_CELLS = {"book-first-view": "live-cap", "book-first-board": "board-stale"}
 
 
-def write(book: Book, folder: Path) -> None:
+def write(book: Book, public: PublicFiles, folder: Path) -> None:
     titles = {}
     for page in book.pages.values():
         copy = folder / page.name
@@ -32,11 +33,11 @@ def write(book: Book, folder: Path) -> None:
         if page in book.guides:
             shutil.copy(page.source, f"{copy}.md")
         else:
-            notebook, titles[page.name] = prepared(page)
+            notebook, titles[page.name] = prepared(page, public)
             Path(f"{copy}.ipynb").write_text(json.dumps(notebook), "utf-8")
     templates = jinja2.Environment(loader=jinja2.FileSystemLoader(ROOT / "book/templates"), trim_blocks=True)
     templates.filters["literal"] = literal
-    values = {"book": book, "titles": titles, "shown": shown_chapter(book), "commands": first_commands()}
+    values = {"book": book, "titles": titles, "shown": shown_chapter(book, public), "commands": first_commands()}
     if book.course:
         # In a file of its own, a fence that the README leaves open cannot swallow the table of contents.
         # After the comment, a rule at its top is not mistaken for front matter.
@@ -56,32 +57,33 @@ def literal(text: str) -> str:
     return re.sub(r"([!-/:-@\[-`{-~])", r"\\\1", text)
 
 
-def read(file: Path) -> Any:
+def read(page: Page, public: PublicFiles) -> Any:
+    """The public version of the page's notebook."""
+    file = public.version_of(page.source)
     try:
         notebook = nbformat.reads(file.read_text("utf-8"), 4, capture_validation_error=(errors := {}))
     except (ValueError, AttributeError, KeyError, TypeError, nbformat.ValidationError) as error:
         errors = {"ValidationError": error}
     if errors:
         reason = str(errors["ValidationError"]).partition("\n")[0][:100]
-        raise BookError(f"{file} is not a valid notebook ({reason}): save it again in JupyterLab")
+        raise BookError(f"{page.source} is not a valid notebook ({reason}): save it again in JupyterLab")
     return notebook
 
 
-def prepared(page: Page) -> tuple[Any, str]:
+def prepared(page: Page, public: PublicFiles) -> tuple[Any, str]:
     """The notebook with an anchor for each cell and with the tags that folds.py reads, and its title in Markdown."""
 
     def warn(sentence: str) -> None:
         print(f"{page.source}: WARNING: {sentence}", file=sys.stderr)
 
-    notebook = read(page.source)
-    notebook.cells = public_cells(with_numbers(notebook.cells, warn), warn)
+    notebook = read(page, public)
+    notebook.cells = with_numbers(notebook.cells, warn)
     first = next((cell.source for cell in notebook.cells if cell.cell_type == "markdown"), "")
     heading = re.match(r"\s*# +(.+)", first)
     title = heading[1] if heading else literal(page.source.stem)
     cells = [] if heading else [text_cell(f"# {title}")]
     for cell in notebook.cells:
-        if "id" in cell:
-            cells.append(text_cell(f'<div id="cell-id={html.escape(cell.id)}"></div>'))
+        cells.append(text_cell(f'<div id="cell-id={html.escape(cell.id)}"></div>'))
         if "notebook-only" in cell.metadata.get("tags", []):
             continue
         if cell.cell_type == "code":
@@ -103,11 +105,14 @@ def text_cell(source: str) -> Any:
 
 def prepare_code(cell: Any) -> None:
     """Jupyter's flags and MyST's tags both become tags of the book, so that nothing is folded twice."""
-    tags, flags = set(cell.metadata.get("tags", [])), cell.metadata.get("jupyter", {})
+    tags, flags = tags_of(cell), cell.metadata.get("jupyter", {})
     if flags.get("outputs_hidden") or tags & {"hide-output", "hide-cell"}:
         tags.add("result")
     if flags.get("source_hidden") or "hide-input" in tags or ("look" in tags and cell.outputs):
         tags.add("folded")
+    if "remove-input" in tags:
+        # MyST-NB skips a cell without code. It does not show this line either.
+        cell.source = "// removed"
     cell.metadata = {"tags": sorted(tags - {"hide-input", "hide-output", "hide-cell"})}
     cell.outputs = [output for output in cell.outputs if not is_placeholder(output)]
     for data in (output.data for output in cell.outputs if "data" in output):
@@ -117,8 +122,8 @@ def prepare_code(cell: Any) -> None:
         data.pop("application/vnd.jupyter.widget-view+json", None)
 
 
-def shown_chapter(book: Book) -> Page | None:
+def shown_chapter(book: Book, public: PublicFiles) -> Page | None:
     page = next((page for page in book.notebooks if page.source == SHOWN), None) if book.guides else None
-    if page and (missing := set(SHOWN_CELLS.values()) - {cell.id for cell in read(SHOWN).cells}):
+    if page and (missing := set(SHOWN_CELLS.values()) - {cell.id for cell in read(page, public).cells}):
         raise BookError(f"{SHOWN} lacks the cell {min(missing)} for the first page: name another in {__file__}")
     return page

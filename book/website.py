@@ -10,12 +10,14 @@ from typing import Any
 from docutils import nodes
 from pillars_kernel.lectures.course_archive import write_archive
 from pillars_kernel.lectures.places import templates
+from pillars_kernel.lectures.public_course import PublicCourse
 from sphinx.application import Sphinx
 from sphinx.util.console import nocolor
 from sphinx.util.docutils import docutils_namespace, patch_docutils
 
 from book import ROOT, api, downloads, redirects, sources
 from book.contents import ARCHIVE, Book
+from book.public import PublicFiles
 
 EXTENSIONS = ["website", "folds", "links", "formulas", "diagrams", "terms", "slides", "additions"]
 SCRIPTS = ["unfold", "book", "board", "edits", "questions", "access"]
@@ -49,11 +51,13 @@ SETTINGS = {
 }
 
 
-def make(book: Book, documented: Path | None, work: Path) -> Path:
+def make(book: Book, courses: list[PublicCourse], documented: Path | None, work: Path) -> Path:
     """Builds the site below `work`, and returns its folder."""
     written, site, warnings = work / "sources", work / "site", io.StringIO()
-    sources.write(book, written)
-    settings = {**SETTINGS, "book": book, "project": book.title, "html_title": html.escape(book.title)}
+    public = PublicFiles.write(courses, work / "public")
+    sources.write(book, public, written)
+    titles = {"project": book.title, "html_title": html.escape(book.title)}
+    settings = {**SETTINGS, **titles, "book": book, "public": public}
     nocolor()
     with patch_docutils(), docutils_namespace():
         Sphinx(written, None, site, work / "doctrees", "html", settings, None, warnings, parallel=2).build()
@@ -66,7 +70,10 @@ def make(book: Book, documented: Path | None, work: Path) -> Path:
     for page in book.notebooks:
         redirects.write_renamed(page, site)
     if book.course:
-        write_archive(book.course.folder, site / ARCHIVE, [page.source for page in book.notebooks])
+        own = next(course for course in courses if course.root == book.course.folder)
+        write_archive(own, site / ARCHIVE)
+        for remark in own.remarks():
+            print(remark, file=sys.stderr)
     if documented:
         api.copy(documented, site / "api")
     (site / ".nojekyll").touch()  # or GitHub Pages would leave out _static when it publishes a branch
@@ -81,6 +88,7 @@ def origin(book: Book, name: str) -> str:
 
 def setup(app: Any) -> dict[str, bool]:
     app.add_config_value("book", None, "", Book)
+    app.add_config_value("public", None, "", PublicFiles)
     # The theme declares this setting too late for SETTINGS.
     app.connect("builder-inited", lambda app: setattr(app.config, "pygments_dark_style", "github-dark"), priority=100)
     app.connect("doctree-read", keep_percentages_whole)
@@ -102,7 +110,8 @@ def describe_page(app: Any, name: str, template: str, context: dict[str, Any], d
     for part in app.config.book.parts:
         for page in part.pages:
             if page.name == name:
-                context.update(part=part, notebook=page, has_archive=bool(downloads.companions(page)))
+                has_archive = bool(downloads.companions(page, app.config.public))
+                context.update(part=part, notebook=page, has_archive=has_archive)
 
 
 def lighten(app: Any, name: str, template: str, context: dict[str, Any], document: Any) -> None:

@@ -70,7 +70,11 @@ ALWAYS = [
     Job("ruff and mypy", "run", "python_lints"),
     Job("eslint and tsc", "run", ".ci/javascript/check"),
     Job("clippy", "run", f"clippy --tests --benches --examples {ALL_TESTS}", ("kernel",), cores=CORES),
-    Job("clippy with polars", "run", "clippy_without_build --all-targets --package pillars-polars; save_crates lint"),
+    Job(
+        "clippy with polars",
+        "run",
+        "clippy_without_build --all-targets --package pillars-polars --features notebook; save_crates lint",
+    ),
     Job("cargo test", "run", TEST, KERNEL, cores=CORES),
 ]
 
@@ -95,7 +99,7 @@ COMMANDS = [
     Job(
         "host programs",
         "api",
-        f"{TEST} --package pillars-course --no-default-features --test library",
+        f"{TEST} --package pillars-course --features notebook --test library",
         reads=(
             *OUTPUTS,
             "tests/library/*",
@@ -159,6 +163,7 @@ NEEDS = {
     "test_book": ("web",),
     "test_book_touch": ("web",),
     "test_old_addresses": ("web",),
+    "test_secrets": ("web", "poppler"),
     "test_stored": ("web",),
     "12b-real-systems": ("polars",),
 }
@@ -172,6 +177,7 @@ PREFIXES = {
     "macos": "macos_rust; ",
     "stores": "with_stores ",
     "test_book_touch": "web_rust; ",
+    "test_secrets": "web_rust; ",
     "test_stored": "web_rust; ",
 }
 ALONE = {"arm", "debian", "hub", "proxies", "slurm", "stores", "test_polars_build", "test_wheel"}

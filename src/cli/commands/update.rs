@@ -65,8 +65,8 @@ What --from takes from a course:
 
   The sources of assignments, homework courses and links that lead out of the
   course are left out. So are folders named exercises, solution, solutions or
-  solved, except for a step in store/solved that a later step loads. Pillars
-  lists what it has left out.
+  solved. `pillars book --help` has the whole rule, and Pillars lists what it
+  has left out.
 
   An archive may contain up to 5,000 files, and may take up to 100 MB packed or
   250 MB unpacked.

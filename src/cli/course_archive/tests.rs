@@ -203,8 +203,8 @@ fn a_course_reads_the_same_from_its_root_its_notebooks_and_its_archive() {
     assert_eq!(read(&course.path().join("notebooks")).unwrap(), found);
 
     const WRITE: &str = "from pathlib import Path
-from pillars_kernel.lectures.course_archive import write_archive
-write_archive(Path(), Path('course.zip'))";
+from pillars_kernel.lectures.course_archive import course_in, write_archive
+write_archive(course_in(Path()), Path('course.zip'))";
     let mut python = Command::new(python::find().unwrap().program);
     python.env("PYTHONPATH", tools::python_code(&pillars_prebuild::source_root().unwrap()));
     assert!(python.args(["-Bc", WRITE]).current_dir(&course).status().unwrap().success());

@@ -309,7 +309,7 @@ class Lecturer(Reader):
         self.assertEqual(broken_links(self.site), [])
         lost, *private = self.built.stderr.splitlines()
         self.assertIn("week 1.ipynb: WARNING: the link lost.csv leads to no file", lost)
-        self.assertEqual(["leads to private notes" in it for it in private], [True, True])
+        self.assertEqual(["private notes and cells cannot be removed" in it for it in private], [True, True])
         page = self.open("index.html")
         self.assertEqual(page.title(), self.TITLE)
         for place in ("h1", ".sidebar-brand-text"):
@@ -397,10 +397,10 @@ class Lecturer(Reader):
         for arguments, said in [
             ([self.folder / "absent.ipynb"], "does not exist"),
             ([self.folder / "empty"], "has no notebooks"),
-            ([self.folder / "text.ipynb"], "not a Jupyter notebook"),
+            ([self.folder / "text.ipynb"], "not a valid notebook"),
             ([self.folder / "odd.ipynb", "--no-api"], "not a valid notebook"),
-            ([ROOT / "notebooks/store/solved"], "has solutions"),
-            ([ROOT / "notebooks/exercises/source/queues"], "has solutions"),
+            ([ROOT / "notebooks/store/solved"], "solutions and grades are withheld"),
+            ([ROOT / "notebooks/exercises/source/queues"], "solutions and grades are withheld"),
             (["--output", self.folder / "my notes"], "is not a book"),
             (["--output", self.folder / "text.ipynb"], "is a file"),
             (["--api", self.folder / "empty"], "has no API reference"),

@@ -17,7 +17,8 @@ from pillars_kernel.lectures import course_archive
 from pillars_kernel.lectures.check import Node, script_of
 from pillars_kernel.lectures.edits import hash_of_code
 from pillars_kernel.lectures.mistake import Mistake
-from pillars_kernel.lectures.withheld import is_withheld
+from pillars_kernel.lectures.public_course import PublicCourse
+from pillars_kernel.lectures.withheld import why_withheld
 
 pytestmark = pytest.mark.run
 
@@ -51,7 +52,8 @@ class Course:
             file.write_text(text, "utf-8")
 
     def handed_out(self, notebooks: list[Path] | None = None) -> dict[str, bytes]:
-        course_archive.write_archive(self.root, self.target, notebooks)
+        self.public = PublicCourse(self.root, notebooks) if notebooks else PublicCourse.whole(self.root)
+        course_archive.write_archive(self.public, self.target)
         with zipfile.ZipFile(self.target) as archive:
             files = {name: archive.read(name) for name in archive.namelist()}
         manifest = json.loads(files.pop("pillars-course.json"))
@@ -85,8 +87,8 @@ def course(tmp_path: Path) -> Course:
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_patterns(course: Course, pattern: str, withheld: str, public: str, encoding: str) -> None:
     (course.root / ".pillarsignore").write_bytes(f"{pattern} \r\n".encode(encoding))
-    assert is_withheld(course.root / withheld)
-    assert not is_withheld(course.root / public)
+    assert why_withheld(course.root / withheld, course.root)
+    assert not why_withheld(course.root / public, course.root)
 
 
 @pytest.mark.parametrize("line", ["!public.pdf", r"notebooks\exam.ipynb", "exam.ipynb # until June"])
@@ -97,7 +99,7 @@ def test_a_pattern_that_would_withhold_nothing_is_refused(course: Course, line: 
     assert not course.target.exists()
 
 
-def test_only_files_that_public_cells_name_are_handed_out(course: Course, capsys: pytest.CaptureFixture[str]) -> None:
+def test_only_files_that_public_cells_name_are_handed_out(course: Course) -> None:
     text = f"![A map](a%20map.png), [more](more.md#top), not grades.csv <!-- [old](old.pdf) -->{NOTE} [it](exam.pdf)"
     reads = 'read("data/a/one.csv"); format!("data/b/run-{n}.csv"); format!("{name}.csv"); // "grades.csv"'
     needed = ["a map.png", "deep.svg", "data/a/one.csv", "data/a/README.md", "data/b/run-1.csv", "shared/node.rs"]
@@ -114,7 +116,7 @@ def test_only_files_that_public_cells_name_are_handed_out(course: Course, capsys
     files = course.handed_out()
     assert set(files) == {"first.ipynb", "more.md", "shared/ring.rs", *needed}
     assert files["shared/ring.rs"] == b"mod node;\n\nfn ring() {}"
-    said = capsys.readouterr().err
+    said = "\n".join(course.public.remarks())
     assert all(name in said for name in stray)
 
 
@@ -134,7 +136,7 @@ def test_drafts_solutions_and_links_out_of_the_course_stay_behind(course: Course
             "essay.ipynb": notebook(prose("SECRET", nbgrader={"solution": True})),
             "first.ipynb": notebook(prose("[a](out.txt) [b](seed.txt) [c](pictures/map.png) [d](exam.ipynb)")),
             "store/3.ipynb": notebook(code(":load solved/2.ipynb")),
-            "store/solved/2.ipynb": notebook(code("fn vote() {}")),
+            "store/solved/2.ipynb": notebook(code("fn vote() { SECRET }")),
         }
     )
     (tmp_path / "out.txt").write_text("SECRET")
@@ -143,15 +145,16 @@ def test_drafts_solutions_and_links_out_of_the_course_stay_behind(course: Course
     for name, target in links.items():
         (course.notebooks / name).symlink_to(target)
 
-    assert set(course.handed_out()) == {"first.ipynb", "pictures/map.png", "store/3.ipynb", "store/solved/2.ipynb"}
+    assert set(course.handed_out()) == {"first.ipynb", "pictures/map.png", "store/3.ipynb"}
     assert set(course.handed_out([course.notebooks / "store/3.ipynb"])) == {"store/3.ipynb"}
 
 
 def test_private_notes_leave_cells_decks_and_saved_edits(course: Course) -> None:
     edits = [{"cell": "open", "old": "1", "new": "2"}, {"cell": "hidden", "old": "SECRET", "new": ""}]
+    stated = [{**edit, "runs": [edit["cell"]]} for edit in edits]
     slides = [{"title": "A rule", "text": f"Why?{NOTE}"}, {"title": "SECRET", "cell": "hidden"}]
     cells = [
-        code("1", "open", pillars={"edits": edits}),
+        code("1", "open", pillars={"edits": stated}),
         code("SECRET", "hidden", tags=["private"]),
         prose("SECRET", "second", tags=["new-version"]),
         prose(f"Public.{NOTE}", "text"),
@@ -204,7 +207,7 @@ def test_the_same_files_give_the_same_archive(course: Course) -> None:
     before = course.target.read_bytes()
     os.utime(course.notebooks / "first.ipynb", (10**9, 10**9))
     (course.notebooks / "first.ipynb").chmod(0o600)
-    course_archive.write_archive(course.notebooks, course.target)
+    course_archive.write_archive(course_archive.course_in(course.notebooks), course.target)
     assert course.target.read_bytes() == before
 
 

@@ -13,13 +13,13 @@ from typing import Any
 
 import nbformat
 import pytest
-from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_output
+from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 from playwright.sync_api import expect
 from test_book import ROOT, Reader, broken_links
 
 sys.path.insert(0, str(ROOT))
 
-from book import boards, contents
+from book import contents
 
 pytestmark = pytest.mark.other
 
@@ -127,7 +127,7 @@ class CourseSite(Reader):
 
 def test_a_former_address_never_opens_another_notebook(tmp_path: Path) -> None:
     files = [write(tmp_path / it) for it in ("a/05-quorums.ipynb", "b/05-quorums.ipynb", "06-cap.ipynb", "own.ipynb")]
-    pages = contents.book(None, [*files, ROOT / "notebooks/06-cap.ipynb"], None, has_guides=False).notebooks
+    pages = contents.book(None, [*files, ROOT / "notebooks/06-cap.ipynb"], None, has_guides=False)[0].notebooks
     assert [(Path(it.name).name, Path(it.former_name).name) for it in pages] == [
         ("05-quorums", "05-quorums-2"),
         ("05-quorums-2-2", ""),
@@ -135,40 +135,6 @@ def test_a_former_address_never_opens_another_notebook(tmp_path: Path) -> None:
         ("own", ""),
         ("06-cap", ""),
     ]
-
-
-def test_a_board_is_compiled_from_public_code_only(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    compiled = []
-
-    def rust(*_: object, given: str) -> subprocess.CompletedProcess[str]:
-        compiled.append(given)
-        return subprocess.CompletedProcess([], 1, "", "stopped by the test")
-
-    for name, stand_in in {
-        "has_toolchain": lambda: True,
-        "library": list,
-        "rust": rust,
-        "cache": lambda: tmp_path,
-    }.items():
-        monkeypatch.setattr(boards, name, stand_in)
-    (tmp_path / "open.rs").write_text("fn nodes() -> usize { 3 }")
-    edits = {"pillars": {"edits": [{"cell": "secret", "old": "zebras", "new": "more zebras"}]}}
-    placeholder = new_output("display_data", {"text/plain": boards.PLACEHOLDER})
-    notebook = write(
-        tmp_path / "talk.ipynb",
-        new_code_cell(':load open.rs\nlet mut name = "horses";\n// Private note: a hint\nname = "zebras";'),
-        new_code_cell('fn nodes() -> usize { "zebras".len() }', id="secret", metadata={"tags": ["private"]}),
-        new_code_cell("system(name, nodes()).play();", metadata=edits, outputs=[placeholder]),
-    )
-    with pytest.raises(boards.NoModule):
-        boards.module_of(notebook)
-    [source] = compiled
-    assert "horses" in source and "{ 3 }" in source and "zebras" not in source
-    assert sorted(it.name for it in tmp_path.iterdir()) == ["open.rs", "talk.ipynb"]
-
-    (tmp_path / ".pillarsignore").write_text("open.rs")
-    with pytest.raises(boards.NoModule, match="not published"):
-        boards.module_of(notebook)
 
 
 # Stands for Pillars and for its Python, and records how publish.py calls them.

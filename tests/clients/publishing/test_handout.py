@@ -2,9 +2,12 @@
 
 import base64
 import subprocess
+import sys
 
+import nbformat
 import pytest
 from nbformat.v4 import new_markdown_cell, new_notebook, new_output
+from programs import ROOT
 from test_slides import Exporting, code, stepper
 
 pytestmark = pytest.mark.lectures
@@ -44,7 +47,7 @@ class Handout(Exporting):
         return new_notebook(cells=cells)
 
     def test_folded_code_is_left_out_and_solutions_come_last(self):
-        pdf = self.exported(self.lecture(), "all.pdf")
+        pdf = self.exported(self.lecture(), "all.pdf", "--Handout.solutions=all")
         *pages, last, _ = poppler("pdftotext", pdf, "-").split("\f")
         text = " ".join(pages)
         self.assertRegex(text, r"(?s)Linked.*Pasted.*Drawn.*lesson.*Asked.*Last. Why\?.*Hints\s+P1. Waits\s+Nudged")
@@ -53,6 +56,28 @@ class Handout(Exporting):
         self.assertRegex(last, r"(?s)\ASolutions\s+P1. Waits\s+Solved.*worked.*P2. Loads\s+Because")
         self.assertRegex(poppler("pdfinfo", pdf), r"(?s)Title: +A lecture\n.*Tagged: +yes")
         self.assertRegex(poppler("pdfinfo", "-struct", pdf), r"(?s)H1.*Figure")
+
+    def test_a_cell_with_the_tag_solution_is_not_printed_unasked(self):
+        printed = poppler("pdftotext", self.exported(self.lecture(), "usual.pdf"), "-")
+        self.assertIn("Solved", printed)
+        self.assertNotIn("worked", printed)
+
+    def test_only_an_unchanged_handout_is_replaced(self):
+        nbformat.write(self.lecture(), self.folder / "week.ipynb")
+        pdf = self.folder / "week.pdf"
+        command = [sys.executable, "-m", "pillars_kernel.lectures", "handout", self.folder / "week.ipynb"]
+
+        def run():
+            return subprocess.run(command, cwd=ROOT / "wheel", capture_output=True, text=True, check=False)
+
+        self.assertEqual([run().returncode, run().returncode], [0, 0])
+        self.assertEqual(subprocess.run(["pdfinfo", pdf], capture_output=True, check=True).stderr, b"")
+        # A viewer appends annotations to the file, and an editor may change it in place.
+        ours = pdf.read_bytes()
+        for content in (b"%PDF-1.4\n%%EOF\n", ours + b"1 0 obj\n%%EOF\n", ours.replace(b"A lecture", b"A seminar")):
+            pdf.write_bytes(content)
+            self.assertRegex(run().stderr, r"\A\S*week.pdf is not replaced.*\n\Z")
+            self.assertEqual(pdf.read_bytes(), content)
 
     def test_solutions_can_be_omitted(self):
         option = "--Handout.solutions=omit"

@@ -26,8 +26,8 @@ int rename(const char *from, const char *to) {
 """
 
 PACK = """import sys, pathlib
-from pillars_kernel.lectures.course_archive import write_archive
-write_archive(*map(pathlib.Path, sys.argv[1:]))"""
+from pillars_kernel.lectures.course_archive import course_in, write_archive
+write_archive(course_in(pathlib.Path(sys.argv[1])), pathlib.Path(sys.argv[2]))"""
 
 
 def code(name, source, *tags):

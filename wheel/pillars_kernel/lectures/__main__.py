@@ -13,6 +13,8 @@ from .arguments import arguments
 from .authoring import confirm, write_text
 from .exporters import HandoutPdf, Slides
 from .mistake import Mistake
+from .own_files import check_replaceable, replace
+from .public_course import public_courses
 from .script import Beside
 
 
@@ -34,25 +36,48 @@ def read(file: Path) -> Any:
         sys.exit(f"{file} is not a notebook with saved outputs: save it as .ipynb in JupyterLab")
 
 
+def chosen(asked: argparse.Namespace) -> dict[Path, dict[str, Any]]:
+    """The notebooks to export, each with the resources that keep the exporter to the public version of its course."""
+    files = notebooks(asked.paths)
+    if asked.private:
+        return {file: {"is_private": True} for file in files}
+
+    exports: dict[Path, dict[str, Any]] = {}
+    for file, (path, course) in public_courses(files).items():
+        # A lecturer may export a draft for herself, by naming either the draft or a folder of drafts.
+        is_named = file in asked.paths or course.reason_for_path(path.parent)
+        if path in course.notebooks:
+            exports[file] = {"public": course.sources()}
+        elif is_named:
+            exports[file] = {}
+        else:
+            print(f"{file} is left out: {course.reasons[path]}", file=sys.stderr)
+
+    if not exports:
+        sys.exit("every notebook is left out: to export one for yourself, name its file")
+    return exports
+
+
 def export(asked: argparse.Namespace) -> int:
     if asked.command == "slides":
         exporter, ending = Slides(), ".private.slides.html" if asked.private else ".slides.html"
     else:
-        config = Config({"Handout": {"solutions": "omit" if asked.no_solutions else "end"}})
-        exporter, ending = HandoutPdf(config=config), ".pdf"
+        exporter = HandoutPdf(config=Config({"Handout": {"solutions": asked.solutions}}))
+        ending = ".solutions.pdf" if asked.solutions == "all" else ".pdf"
 
+    exports = chosen(asked)
     sources: dict[Path, Path] = {}
-    for file in notebooks(asked.paths):
+    for file in exports:
         target = (asked.output_dir or file.parent) / f"{file.stem}{ending}"
         if sources.setdefault(target, file) != file:
             sys.exit(f"{sources[target]} and {file} would both become {target}: export them into different folders")
+        check_replaceable(target)
 
     status = 0
     for target, file in sources.items():
         place = {"name": file.stem, "path": str(file.parent)}
-        content, resources = exporter.from_notebook_node(read(file), {"metadata": place, "is_private": asked.private})
-        target.parent.mkdir(parents=True, exist_ok=True)
-        target.write_bytes(content if isinstance(content, bytes) else content.encode())
+        content, resources = exporter.from_notebook_node(read(file), {"metadata": place, **exports[file]})
+        replace(target, content)
         print(target)
         status |= bool(resources.get("mistakes"))
     return status
@@ -78,5 +103,7 @@ if __name__ == "__main__":
         logging.getLogger("traitlets").addHandler(logging.StreamHandler())
         asked = arguments()
         sys.exit(author(asked) if asked.text or asked.confirm else export(asked))
+    except Mistake as mistake:
+        sys.exit(str(mistake))
     except OSError as error:
         sys.exit(f"cannot use {error.filename}: {error.strerror}")

@@ -128,8 +128,10 @@ When a slide is outdated:
   description.
 
 Private notes:
-  A private note begins at the heading "### Private notes". The tag "private"
-  makes a whole cell private. Where a note ends depends on where it begins:
+  A private note begins at the heading "### Private notes". The tags "private",
+  "solution" and "remove-cell" make a whole cell private, "remove-input" its
+  code, and "remove-output" its outputs. With --private, all of these appear in
+  the speaker's notes. Where a note ends depends on where it begins:
 
   in a Markdown or raw cell
       at the end of the cell
@@ -197,8 +199,9 @@ What is printed:
   - Hints are printed at the end, under the bold label of their problem. A hint
     is a <details> whose summary contains "hint", but neither "solution" nor
     "answer".
-  - Solutions are printed on the last pages. A solution is any other <details>,
-    or a cell with the tag "solution".
+  - Any other <details> is a solution, and is printed on the last pages. A cell
+    with the tag "solution" is private, and joins them only with
+    --all-solutions.
   - Folded code, claims that hold, cells with the tag "notebook-only" and words
     in <span class="on-screen"> are left out.
 
@@ -222,7 +225,8 @@ Exporting with nbconvert:
   --theme dark          make a dark page
   --execute             run the notebook first
   --Handout.solutions=omit
-                        omit the solutions, with pillars-handout or pillars-pdf
+                        omit the solutions, with pillars-handout or pillars-pdf;
+                        "all" adds the cells with the tag "solution"
 
   The exporters use the templates pillars-slides, pillars-page, pillars-handout
   and pillars-print, which you can name in --template or in templates of your
@@ -265,12 +269,16 @@ def arguments() -> argparse.Namespace:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     for command in (slides, handout):
-        command.add_argument("paths", nargs="+", type=Path, metavar="NOTEBOOK|DIR", help="notebooks or folders of them")
+        which = "notebooks, or folders of them; a folder's drafts and solutions are left out"
+        command.add_argument("paths", nargs="+", type=Path, metavar="NOTEBOOK|DIR", help=which)
         command.add_argument(
             "--output-dir", type=Path, metavar="DIR", help="where to write (default: beside each notebook)"
         )
-    handout.add_argument("--no-solutions", action="store_true", help="omit the solutions")
-    handout.set_defaults(private=False, text=False, confirm=False)
+    add = handout.add_mutually_exclusive_group().add_argument
+    add("--no-solutions", dest="solutions", action="store_const", const="omit", help="omit the folded solutions")
+    tagged = 'also print the cells with the tag "solution", in NAME.solutions.pdf'
+    add("--all-solutions", dest="solutions", action="store_const", const="all", help=tagged)
+    handout.set_defaults(solutions="end", private=False, text=False, confirm=False)
 
     add = slides.add_mutually_exclusive_group().add_argument
     add("--private", action="store_true", help="include the private notes, in NAME.private.slides.html")

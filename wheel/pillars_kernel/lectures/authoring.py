@@ -1,6 +1,5 @@
 """What `pillars slides --text` and `--confirm` write."""
 
-import shutil
 from pathlib import Path
 from typing import Any
 
@@ -10,20 +9,10 @@ from .cells import headings, results, slide_type
 from .confirmation import with_confirmation
 from .edits import edits_file, saved
 from .mistake import Mistake
+from .own_files import replace
 from .script import DECK, Beside, Script, deck_file, originals_of, text_in
 from .text import as_text, entries_in
 from .titles import title_of
-
-
-def replace(file: Path, text: str) -> None:
-    """A full disk or an interrupt leaves the old file whole."""
-    file = file.resolve()
-    file.parent.mkdir(exist_ok=True)
-    draft = file.with_name(f".{file.name}.new")
-    draft.write_text(text, "utf-8")
-    if file.exists():
-        shutil.copymode(file, draft)
-    draft.replace(file)
 
 
 def sound_script(file: Path, notebook: Any) -> Script:
@@ -38,7 +27,7 @@ def name_own_deck(file: Path, notebook: Any) -> None:
     if notebook.metadata.get(DECK) == file.stem:
         return
     for original in originals_of(file, notebook):
-        if saved(original, notebook) and not saved(file, notebook):
+        if saved(original, notebook) and not edits_file(file).exists():
             replace(edits_file(file), text_in(edits_file(original)))
     notebook.metadata[DECK] = file.stem
     replace(file, nbformat.writes(notebook) + "\n")
@@ -85,7 +74,7 @@ def write_text(file: Path, notebook: Any) -> Path:
                 raise Mistake(f'a slide of the cell "{cell.id}" has a heading in its text: begin that with ###')
     replace(target, "\n\n".join(parts or [f"## {heading}"]) + "\n")
 
-    move_out(script)
+    move_out(script, notebook.cells)
     notebook.metadata[DECK] = file.stem
     replace(file, nbformat.writes(notebook) + "\n")
     return target
@@ -97,13 +86,15 @@ def drafts(cell: Any, heading: str) -> list[dict[str, Any]]:
     return [{"title": title_of(output) or heading, "output": cell.outputs.index(output) + 1} for output in shown]
 
 
-def move_out(script: Script) -> None:
-    """Removes the written slides from the metadata. The cells that joined a slide still do."""
-    if any(slide_type(cell) in ("slide", "subslide") for cell in script.cells) or script.slides:
-        for cell in script.cells:
-            if not slide_type(cell):
-                cell.metadata["slideshow"] = {"slide_type": "-"}
-    for cell in {id(slide.carrier): slide.carrier for slide in script.slides}.values():
-        del cell.metadata["slideshow"], cell.metadata.pillars["slides"]
-        if not cell.metadata.pillars:
-            del cell.metadata["pillars"]
+def move_out(script: Script, cells: list[Any]) -> None:
+    """Removes the written slides from the metadata of the notebook's `cells`. The cells that joined a slide still do."""
+    public, carriers = {cell.id for cell in script.cells}, {slide.carrier.id for slide in script.slides}
+    has_slides = carriers or any(slide_type(cell) in ("slide", "subslide") for cell in script.cells)
+    for cell in cells:
+        if cell.id in carriers:
+            cell.metadata.pop("slideshow", None)
+            del cell.metadata.pillars["slides"]
+            if not cell.metadata.pillars:
+                del cell.metadata["pillars"]
+        elif has_slides and cell.id in public and not slide_type(cell):
+            cell.metadata["slideshow"] = {"slide_type": "-"}

@@ -59,6 +59,11 @@ def cell_named(name: str, cells: list[Any], key: str) -> Any:
     raise Mistake(f'no cell has the id "{name}"; correct "{key}"')
 
 
+def changed(cell: Any, **fields: Any) -> Any:
+    """A copy of the cell, of the same class: `pillars check` works without nbformat."""
+    return type(cell)({**cell, **fields})
+
+
 def has_tag(cell: Any, *tags: str) -> bool:
     return any(tag in cell.metadata.get("tags", []) for tag in tags)
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from .markers import prose_lines
 from .private import public_text
 from .script import text_in
-from .withheld import NOTEBOOKS, course_root
+from .withheld import NOTEBOOKS, REQUIREMENTS, course_root
 
 TITLE = re.compile(r"# +(.+?)(?: +#+)?\s*")
 # As in "Lecturer: Ada Lovelace", also in bold, in a list or as a heading.
@@ -33,8 +33,9 @@ def course_of(notebook: Path) -> Course | None:
     """The course that has this file below its folder `notebooks`."""
     notebook = Path(os.path.abspath(notebook))
     folder = course_root(notebook)
-    is_course = (folder / "pillars-requirements.txt").is_file() and notebook.is_relative_to(folder / NOTEBOOKS)
-    return read_course(folder.resolve()) if is_course else None
+    if folder and (folder / REQUIREMENTS).is_file() and notebook.is_relative_to(folder / NOTEBOOKS):
+        return read_course(folder.resolve())
+    return None
 
 
 def read_course(folder: Path) -> Course:

@@ -1,20 +1,22 @@
 """Writes the archive from which `pillars update --from` makes the students' copy of a course.
 
-It is a zip file with the files that course_files.py chooses, and a manifest with the version of the format and the
+It is a zip file with the public files of the folder `notebooks`, and a manifest with the version of the format and the
 SHA-256 hash of each file. Run as a program, this module prints the files of a course for src/cli/course_archive.rs."""
 
 import base64
 import hashlib
 import io
 import json
-import os
 import stat
 import sys
 import zipfile
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
-from .course_files import MANIFEST, Selection
+from .ignore_file import folded
 from .mistake import Mistake
+from .own_files import replace
+from .public_course import MANIFEST, PublicCourse
+from .withheld import NOTEBOOKS
 
 VERSION = 1
 # As in src/cli/course_archive.rs. The sizes are in bytes.
@@ -27,39 +29,42 @@ EARLIEST_TIME = (1980, 1, 1, 0, 0, 0)
 UNIX = 3
 
 
-def write_archive(course: Path, target: Path, notebooks: list[Path] | None = None) -> None:
-    """Writes the archive, of only these `notebooks` if any are given, and says on standard error what is left out.
-
-    Raises `Mistake`, with a sentence for the lecturer, if the course cannot be handed out as it is."""
-    selection = selection_of(course, notebooks)
-    content = packed(selection.files)
+def write_archive(course: PublicCourse, target: Path) -> None:
+    """Raises `Mistake`, with a sentence for the lecturer, if the course cannot be handed out as it is."""
+    content = packed(files_for_students(course))
     if len(content) > LARGEST_PACKED:
         raise Mistake(f"the course's archive would be larger than {LARGEST_PACKED // 10**6} MB: {SHRINK}")
-
-    target.parent.mkdir(parents=True, exist_ok=True)
-    unfinished = target.with_name(f".{target.name}.{os.getpid()}")
-    try:
-        unfinished.write_bytes(content)
-        unfinished.replace(target)
-    finally:
-        unfinished.unlink(missing_ok=True)
-
-    for remark in selection.remarks:
-        print(f"{target.name}: {remark}", file=sys.stderr)
+    replace(target, content)
 
 
-def selection_of(course: Path, notebooks: list[Path] | None = None) -> Selection:
-    try:
-        selection = Selection(course, notebooks)
-    except OSError as error:
-        cure = "make it readable, or list it in .pillarsignore"
-        raise Mistake(f"cannot read {error.filename} ({error.strerror}): {cure}") from None
+def course_in(folder: Path) -> PublicCourse:
+    """The whole course, given its folder or its folder `notebooks`."""
+    for notebooks in (folder.resolve() / NOTEBOOKS, folder.resolve()):
+        if notebooks.is_dir() and notebooks.name == NOTEBOOKS:
+            return PublicCourse.whole(notebooks.parent)
+    cure = "name a course's folder, or the course.zip from its site"
+    raise Mistake(f"there is no folder `{NOTEBOOKS}` and no {MANIFEST} in that folder: {cure}")
 
-    if len(selection.files) > MOST_FILES:
+
+def files_for_students(course: PublicCourse) -> dict[str, bytes]:
+    folder = course.root / NOTEBOOKS
+    files = {it.relative_to(folder).as_posix(): course.files[it] for it in course.files if it.is_relative_to(folder)}
+    if not course.notebooks:
+        raise Mistake(f"{folder} has no notebook for students: add one that is neither a draft nor a solution")
+    if len(files) > MOST_FILES:
         raise Mistake(f"the course has more than {MOST_FILES} files for students: {SHRINK}")
-    if sum(map(len, selection.files.values())) > LARGEST_UNPACKED:
+    if sum(map(len, files.values())) > LARGEST_UNPACKED:
         raise Mistake(f"the course has more than {LARGEST_UNPACKED // 10**6} MB for students: {SHRINK}")
-    return selection
+    check_collisions(files)
+    return files
+
+
+def check_collisions(files: dict[str, bytes]) -> None:
+    spellings: dict[str, str] = {}
+    for name in sorted(files):
+        for path in map(str, [PurePosixPath(name), *PurePosixPath(name).parents]):
+            if (other := spellings.setdefault(folded(path), path)) != path:
+                raise Mistake(f"{other} and {path} are the same name on macOS and Windows: rename one of them")
 
 
 def packed(files: dict[str, bytes]) -> bytes:
@@ -77,11 +82,13 @@ def packed(files: dict[str, bytes]) -> bytes:
 
 def main() -> None:
     try:
-        selection = selection_of(Path(sys.argv[1]))
+        course = course_in(Path(sys.argv[1]))
+        files = {name: base64.b64encode(content).decode() for name, content in files_for_students(course).items()}
+        print(json.dumps({"files": files, "remarks": [*course.warnings, *course.remarks()]}))
     except Mistake as mistake:
         sys.exit(str(mistake))
-    files = {name: base64.b64encode(content).decode() for name, content in selection.files.items()}
-    print(json.dumps({"files": files, "remarks": selection.remarks}))
+    except OSError as error:
+        sys.exit(f"cannot read {error.filename} ({error.strerror}): make it readable, or list it in .pillarsignore")
 
 
 if __name__ == "__main__":

@@ -1,12 +1,13 @@
-"""The outputs that `pillars accept` has saved for a notebook's edits."""
+"""The public ones among a notebook's edits, and the outputs that `pillars accept` has saved for them."""
 
 import hashlib
 import json
+from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
-from .cells import stated
-from .private import changed, public_cells
+from .cells import changed, stated
+from .markers import marker_in_code
 
 
 def hash_of_code(cells: list[Any]) -> str:
@@ -31,24 +32,36 @@ def record_of(edit: Any, records: list[Any]) -> Any:
     return next((it for it in records if all(it[key] == edit.get(key) for key in ("cell", "old", "new"))), None)
 
 
-def with_public_edits(cells: list[Any]) -> list[Any]:
-    """The public cells, without the edits that quote private code or name a private cell."""
-    public = public_cells(cells)
-    sources = {cell.get("id"): cell.source for cell in public}
-    shortened = {cell.get("id") for cell in cells if sources.get(cell.get("id")) != cell.source}
+def with_public_edits(cells: list[Any], texts: dict[str, str], without_outputs: set[str]) -> list[Any]:
+    """The cells without the edits that quote private code. The other edits no longer run a cell with private outputs.
+
+    `texts` has the public text of each cell that is not public as a whole."""
 
     def is_public(edit: Any) -> bool:
-        if not isinstance(edit, dict):
-            return True
-        name, runs = edit.get("cell"), edit.get("runs") or []
-        is_quoted = name not in shortened or str(edit.get("old")) in sources.get(name, "")
-        return is_quoted and all(it in sources or it not in shortened for it in runs)
+        if not isinstance(edit, dict) or marker_in_code(str(edit.get("new"))) is not None:
+            return False
+        name = str(edit.get("cell"))
+        return name not in texts or str(edit.get("old")) in texts[name]
+
+    def with_public_runs(edit: Any) -> Any:
+        if not isinstance(edit.get("runs"), list):
+            return edit
+        return changed(edit, runs=[name for name in edit["runs"] if str(name) not in without_outputs])
 
     def cleaned(cell: Any) -> Any:
-        edits = stated(cell, "edits")
-        if all(map(is_public, edits)):
+        # A slide names an edit by its number, so the edits after a private one cannot move up.
+        edits = [*map(with_public_runs, takewhile(is_public, stated(cell, "edits")))]
+        if edits == stated(cell, "edits"):
             return cell
-        own = {**cell.metadata["pillars"], "edits": [*filter(is_public, edits)]}
-        return changed(cell, metadata=changed(cell.metadata, pillars=own))
+        return changed(cell, metadata=changed(cell.metadata, pillars=changed(cell.metadata["pillars"], edits=edits)))
 
-    return [cleaned(cell) for cell in public]
+    return [cleaned(cell) for cell in cells]
+
+
+def public_records(records: list[Any], public: list[Any]) -> list[Any]:
+    """The records of the edits that these public cells state, with only the outputs of the cells that they run."""
+    kept = []
+    for edit in (edit for cell in public for edit in stated(cell, "edits")):
+        if (record := record_of(edit, records)) and edit.get("runs"):
+            kept.append({**record, "cells": [run for run in record["cells"] if run["id"] in edit["runs"]]})
+    return kept

@@ -6,6 +6,7 @@ from nbconvert.exporters import HTMLExporter, LatexExporter, PDFExporter, Slides
 from traitlets.config import Config
 
 from .browser import browser, printed
+from .own_files import marked
 from .places import Incomplete, node_modules, templates
 
 
@@ -51,7 +52,7 @@ class HandoutPdf(WithOurTemplate, HTMLExporter):
         if not (pdf := printed(page.encode(), {})):
             raise Incomplete(f"{browser()} has not printed the handout: name another browser in PILLARS_BROWSER")
         resources["output_extension"] = ".pdf"
-        return pdf, resources
+        return marked(pdf), resources
 
 
 class Latex(WithOurTemplate, LatexExporter):

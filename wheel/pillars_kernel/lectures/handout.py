@@ -26,20 +26,28 @@ from .ties import with_numbers
 # The bold words with which a problem begins. The number of a figure is not the label of a problem.
 LABEL = re.compile(r"\*\*(?!Figure \d)(.+?)\*\*")
 ON_SCREEN = re.compile(r'<span class="on-screen">.*?</span>', re.DOTALL)
+# This replaces the tag `solution`, which would make the cell private.
+RELEASED = "released-solution"
 
 
 class Handout(Preprocessor):
-    solutions = Unicode("end", help="Where the solutions are printed: `end` or `omit`.").tag(config=True)
+    solutions = Unicode(
+        "end", help="`end` prints the folded solutions, `all` also the cells with the tag `solution`, and `omit` none."
+    ).tag(config=True)
 
     def preprocess(self, notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
-        if self.solutions not in ("end", "omit"):
-            raise Incomplete(f"--Handout.solutions cannot be `{self.solutions}`: write `end` or `omit`")
+        if self.solutions not in ("end", "all", "omit"):
+            raise Incomplete(f"--Handout.solutions cannot be `{self.solutions}`: write `end`, `all` or `omit`")
+        if self.solutions == "all":
+            for cell in (cell for cell in notebook.cells if has_tag(cell, "solution")):
+                cell.metadata.tags = [RELEASED if tag == "solution" else tag for tag in cell.metadata.tags]
+
         appendix = Appendix()
         public = public_cells(with_numbers(notebook.cells, self.log.warning), self.log.warning)
         cells = [rest for cell in for_paper(public) for rest in appendix.take_from(cell)]
         if appendix.hints:
             cells += [text_cell("## Hints"), *appendix.hints]
-        if appendix.solutions and self.solutions == "end":
+        if appendix.solutions and self.solutions != "omit":
             cells += [text_cell('<div class="pillars-new-page"></div>\n\n## Solutions'), *appendix.solutions]
         replace_cells(notebook, cells)
         return notebook, resources
@@ -55,7 +63,7 @@ def for_paper(cells: list[Any]) -> list[Any]:
             is_for_notebook = has_tag(cell, "notebook-only") and bool(headings(cell))
         elif cell.cell_type == "code":
             cell.outputs = [] if has_tag(cell, "exercise") else results(cell)
-            if (is_folded(cell) or has_tag(cell, "claims")) and not has_tag(cell, "solution"):
+            if not cell.source or ((is_folded(cell) or has_tag(cell, "claims")) and not has_tag(cell, RELEASED)):
                 cell.source, cell.metadata["transient"] = "", {"remove_source": True}
         if is_for_notebook or has_tag(cell, "notebook-only"):
             continue
@@ -76,7 +84,7 @@ class Appendix:
 
     def take_from(self, cell: Any) -> list[Any]:
         """Returns what stays of the cell."""
-        if has_tag(cell, "solution"):
+        if has_tag(cell, RELEASED):
             self.solutions += [text_cell(f"### {self.label}"), cell]
             return []
         if cell.cell_type != "markdown":

@@ -4,7 +4,6 @@ import base64
 import mimetypes
 import os
 import re
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
@@ -16,7 +15,7 @@ from .course import course_of
 from .deck import Deck
 from .mistake import Mistake
 from .places import required_node_modules
-from .private import public_cells
+from .private import public_cells, tags_of
 from .script import Beside
 from .ties import with_numbers
 
@@ -27,17 +26,22 @@ LIVE = ("application/vnd.jupyter.widget-view+json", "application/javascript")
 PICTURE = re.compile(r"""(!\[[^\]]*\]\(|<img\s[^>]*?(?<=\s)src=)(<[^>]*>|"[^"]*"|'[^']*'|[^\s)>]+)""")
 
 
-def with_pictures(text: str, folder: Path, is_left_out: Callable[[Path], bool] | None = None) -> str:
+def is_withheld(file: Path, resources: dict[str, Any]) -> bool:
+    """An export from a course is told its `public` files. That of a single file, which a lecturer has named, is not."""
+    return "public" in resources and file.exists() and file.resolve() not in resources["public"]
+
+
+def with_pictures(text: str, resources: dict[str, Any]) -> str:
     """Embeds the pictures that are files. nbconvert's `--embed-images` misses those with a space in their name, and
     closes a `<details>` before the answer in it."""
 
     def embedded(picture: re.Match[str]) -> str:
-        file = folder / unquote(picture[2].strip("<>\"'"))
+        file = Path(resources["metadata"].get("path", ""), unquote(picture[2].strip("<>\"'")))
         kind = mimetypes.guess_type(file.name)[0] or ""
         if not kind.startswith("image/") or not os.path.isfile(file):
             return picture[0]
         # For an empty picture, a browser shows the description.
-        content = b"" if is_left_out and is_left_out(file) else file.read_bytes()
+        content = b"" if is_withheld(file, resources) else file.read_bytes()
         address = f"data:{kind};base64,{base64.b64encode(content).decode()}"
         return picture[1] + (f'"{address}"' if picture[1].startswith("<img") else address)
 
@@ -58,10 +62,13 @@ class Page(Preprocessor):
         resources["node_modules"] = "/".join(required_node_modules().parts[-2:])
         resources["licence_of"] = licence_of
         notebook.cells = self.shown(notebook.cells)
+        # nbconvert would embed the state of the widgets, which has the author's moves.
+        notebook.metadata.pop("widgets", None)
         for cell in notebook.cells:
             if cell.cell_type == "markdown":
-                folder = Path(resources["metadata"].get("path", ""))
-                cell.source = with_pictures(cell.source, folder, resources.get("is_left_out"))
+                cell.source = with_pictures(cell.source, resources)
+            elif not cell.source and "remove-input" in tags_of(cell):
+                cell.metadata["transient"] = {"remove_source": True}
             for data in (output.data for output in cell.get("outputs", []) if "data" in output):
                 for kind in LIVE:
                     data.pop(kind, None)
@@ -91,6 +98,9 @@ class Slides(Page):
         name = resources["metadata"]["name"]
         file = Path(resources["metadata"].get("path", ""), f"{name}.ipynb")
         beside = Beside.of(file, notebook)
+        if beside.deck and is_withheld(beside.deck, resources):
+            self.log.warning("%s: its deck %s is withheld, so the slides are made without it", name, beside.deck)
+            beside.deck = None
         try:
             course = resources.get("course") or course_of(file)
         except Mistake as mistake:

@@ -1,4 +1,4 @@
-"""Separates a notebook's private notes from what may be published. Every export takes its cells from here."""
+"""Separates the private parts of a notebook's cells from what may be published. Every export takes its cells from here."""
 
 import re
 from collections.abc import Callable
@@ -6,7 +6,8 @@ from difflib import get_close_matches
 from typing import Any
 from urllib.parse import unquote
 
-from .cells import HEADING
+from .cells import HEADING, changed, plain
+from .edits import with_public_edits
 from .markers import RUST_TOKEN, is_label, marker_in_code, marker_in_text, prose_lines
 from .unplayed import unplayed
 
@@ -14,6 +15,8 @@ USUAL_MARKER = re.compile(r"(?im)[#*\s]*private notes?[* ]*([:.]|\r?$)")
 # What a note may stand in. Left open, such an element would swallow the rest of the page.
 CONTAINER = re.compile(r"<(/?)(details|div|blockquote|section|aside|table|ul|ol)\b[^>]*>", re.IGNORECASE)
 EMPTY_CONTAINERS = re.compile(r"(?i)(?:\s|<!--|<(?:details|summary|div|blockquote|section|aside|h\d|p)\b[^>]*>)*\Z")
+# `pillars update` gives the tag `new-version` to the version of a cell that it shows below the user's own.
+PRIVATE_TAGS = {"solution", "solutions", "remove-cell", "new-version"}
 Warn = Callable[[str], object]
 
 
@@ -25,11 +28,16 @@ def says_private(tag: str) -> bool:
     return bool(get_close_matches("private", words, cutoff=0.8) and (len(words) == 1 or has_notes))
 
 
-def is_private(cell: Any) -> bool:
-    """Whether a cell has the tag. `separated` gives it to every private part.
+def tags_of(cell: Any) -> set[str]:
+    """MyST also takes `remove_cell` for `remove-cell`."""
+    return {str(tag).strip().lower().replace("_", "-") for tag in cell.metadata.get("tags", [])}
 
-    The new version of a cell, which `pillars update` shows below the user's own, is never public either."""
-    return any(says_private(str(tag)) or tag == "new-version" for tag in cell.metadata.get("tags", []))
+
+def is_private(cell: Any) -> bool:
+    """Whether the tags of a cell withhold all of it. `separated` gives the tag `private` to every private part."""
+    tags = tags_of(cell)
+    is_removed_text = cell.cell_type != "code" and "remove-input" in tags
+    return is_removed_text or not tags.isdisjoint(PRIVATE_TAGS) or any(map(says_private, tags))
 
 
 def public_text(text: str) -> str:
@@ -51,11 +59,6 @@ def public_slide(keys: Any) -> Any:
     return {**keys, "text": public_text(keys["text"])} if has_text else keys
 
 
-def changed(cell: Any, **fields: Any) -> Any:
-    """A copy of the cell, of the same class: `pillars check` works without nbformat."""
-    return type(cell)({**cell, **fields})
-
-
 def private_part(cell: Any, start: int = 0) -> Any:
     part = changed(cell, source=cell.source[start:], metadata=type(cell)({"tags": ["private"]}))
     part.pop("id", None)
@@ -71,6 +74,11 @@ def divided(cell: Any, start: int) -> list[Any]:
         # If the note has code, the outputs may be that code's.
         has_code = RUST_TOKEN.sub(lambda token: "" if token[1] else token[0], note.source).strip()
         (kept if has_code else note)["outputs"] = []
+        # A message of the compiler quotes whole lines, with their comments.
+        first_line = note.source.strip().partition("\n")[0].strip()
+        kept["outputs"] = [
+            it for it in kept.outputs if first_line not in "".join([plain(it), *it.get("traceback", [])])
+        ]
     else:
         kept = changed(cell, source=public_text(cell.source))
         if pictures := cell.get("attachments"):
@@ -79,12 +87,28 @@ def divided(cell: Any, start: int) -> list[Any]:
     return [kept, note] if kept.source.strip() else [private_part(cell)]
 
 
-def separated(cells: list[Any], warn: Warn = lambda _: None) -> list[Any]:
-    """Makes each private note a cell with the tag `private`. A note runs from its marker to the end of its cell.
+def without_removed(cell: Any) -> list[Any]:
+    """A public cell without the code and the outputs that its tags remove, and then these as a private cell."""
+    if cell.cell_type != "code" or is_private(cell):
+        return [cell]
+    tags = tags_of(cell)
+    source = "" if "remove-input" in tags else cell.source
+    outputs = [it for it in cell.outputs if tags.isdisjoint(["remove-output", f"remove-{it.get('name')}"])]
+    if (source, outputs) == (cell.source, cell.outputs):
+        return [cell]
 
-    Outputs no longer show the author's moves on boards and in live views.
+    removed = private_part(cell, len(source))
+    removed["outputs"] = [it for it in cell.outputs if it not in outputs]
+    return [changed(cell, source=source, outputs=outputs), removed]
+
+
+def separated(cells: list[Any], warn: Warn = lambda _: None) -> list[Any]:
+    """Makes each private part a cell with the tag `private`. A note runs from its marker to the end of its cell.
+
+    Outputs no longer show the author's moves on boards and in live views, and edits quote no private code.
     `warn` gets a sentence wherever more may be hidden than the author has meant."""
-    parts, is_below_marker = [], False
+    parts: list[Any] = []
+    is_below_marker = False
     for number, cell in enumerate(map(unplayed, cells), 1):
         name = f'the cell "{cell["id"]}"' if "id" in cell else f"cell {number}"
         is_code = cell.cell_type == "code"
@@ -109,7 +133,24 @@ def separated(cells: list[Any], warn: Warn = lambda _: None) -> list[Any]:
                 )
             # A heading with nothing below it announces the cells that follow.
             is_below_marker = not is_code and is_label(note)
-    return parts
+
+    parts = [rest for part in parts for rest in without_removed(part)]
+    return with_public_edits(parts, *shortened(cells, [it for it in parts if not is_private(it)]))
+
+
+def shortened(cells: list[Any], public: list[Any]) -> tuple[dict[str, str], set[str]]:
+    """By their ids: the public text of the cells that are not public as a whole, and those whose outputs are not."""
+    parts = {cell["id"]: cell for cell in public if "id" in cell}
+    texts, without_outputs = {}, set()
+    for cell in (cell for cell in cells if "id" in cell):
+        part = parts.get(cell.id)
+        is_whole = part is not None and len(part.get("outputs", [])) == len(cell.get("outputs", []))
+        # An edit can make a cell print, even if it has printed nothing so far.
+        if not is_whole or not tags_of(cell).isdisjoint(["remove-output", "remove-stdout", "remove-stderr"]):
+            without_outputs.add(cell.id)
+        if part is None or part.source != cell.source or cell.id in without_outputs:
+            texts[cell.id] = "" if part is None else part.source
+    return texts, without_outputs
 
 
 def public_cells(cells: list[Any], warn: Warn = lambda _: None) -> list[Any]:

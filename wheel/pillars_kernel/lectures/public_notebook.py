@@ -1,46 +1,43 @@
-"""A notebook, its deck and its saved edits as students get them: without anything that the book would not publish."""
+"""The public version of a notebook, of its deck and of its saved edits."""
 
 import hashlib
 import json
 import re
 from collections import Counter
-from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
-from .cells import HEADING, has_tag, stated
+from .cells import HEADING, cell_named, stated
 from .check import Node
 from .confirmation import COMMENT
-from .edits import hash_of_code, record_of, saved
+from .edits import hash_of_code, public_records, saved
 from .front_matter import FRONT_MATTER, split_front_matter
-from .markers import marker_in_code, marker_in_text
+from .markers import marker_in_text
 from .mistake import Mistake
-from .private import Warn, public_cells, public_slide, public_text
+from .private import public_cells, public_slide, public_text, shortened
+from .public_file import SOLUTION_MARKER
+from .quantities import PLACEHOLDER, options_of
 from .script import DECK, Beside, text_in
 from .text import NOTES, blocks_of, entries_in
+from .ties import Tie, as_number, as_stored, updated
 from .unplayed import STATE
-from .written import check_form
+from .written import check_form, written
 
-# `pillars update` gives the first tag to the second version of a cell. The others hide a cell from the book's download.
-LEFT_OUT_TAGS = ("new-version", "remove-cell", "remove-input", "remove_cell", "remove_input")
-SOLUTION_MARKER = re.compile(r"(?m)^\W*BEGIN (SOLUTION|HIDDEN TESTS|MARK SCHEME)")
 CELL_ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
 # The first version of the notebook format 4 in which cells have ids.
 MINOR_WITH_IDS = 5
+EMPTY_CELL = {"cell_type": "markdown", "metadata": {}, "source": ""}
 
 
 class PublicNotebook:
-    def __init__(self, file: Path, warn: Warn) -> None:
+    def __init__(self, file: Path) -> None:
         self.file = file
         self.original = read_notebook(file)
-        cells = [cell for cell in self.original.cells if not has_tag(cell, "new-version")]
-        self.cells = [cell for cell in public_cells(cells, warn) if not has_tag(cell, *LEFT_OUT_TAGS)]
-
-        # The ids of the cells that students do not get, and of those that they get only in part or not at all.
-        sources = {cell.get("id"): cell.source for cell in self.cells}
-        named = [cell for cell in self.original.cells if "id" in cell]
-        self.removed = {cell.id for cell in named if cell.id not in sources}
-        self.shortened = {cell.id for cell in named if sources.get(cell.id) != cell.source}
+        self.warnings: list[str] = []
+        self.cells = public_cells(self.original.cells, self.warnings.append)
+        self.records = public_records(saved(file, self.original), self.cells)
+        # The ids of the cells that are public only in part, or not at all.
+        self.shortened = set(shortened(self.original.cells, self.cells)[0])
 
         self.metadata = {
             name: it for name, it in self.original.metadata.items() if name not in ("signature", "widgets")
@@ -57,33 +54,36 @@ class PublicNotebook:
     def cleaned(self, cell: Node) -> Node:
         metadata = {name: it for name, it in cell.metadata.items() if name not in ("execution", "trusted", STATE)}
         if stated(cell, "slides"):
-            slides = [public_slide(keys) for keys in stated(cell, "slides") if self.is_public_slide(keys)]
+            slides = [
+                public_slide(keys) for keys in stated(cell, "slides") if self.is_public_slide(keys, cell.get("id"))
+            ]
             metadata["pillars"] = {**metadata["pillars"], "slides": slides}
-        if stated(cell, "edits"):
-            # A slide names an edit by its number, so the edits after a private one cannot move up.
-            edits = list(takewhile(self.is_public_edit, stated(cell, "edits")))
-            metadata["pillars"] = {**metadata["pillars"], "edits": edits}
 
         copy = Node({**cell, "metadata": metadata})
         if cell.cell_type == "code":
             outputs = [{**it, "execution_count": None} if "execution_count" in it else it for it in cell.outputs]
             copy.update(execution_count=None, outputs=outputs)
+        elif cell.cell_type == "markdown":
+            copy["source"] = updated(cell.source, self.original.cells, self.public_tie).source
         return copy
 
-    def is_public_slide(self, keys: Any, at: str | None = None) -> bool:
+    def public_tie(self, tie: Tie) -> str:
+        """A number stays tied to the run only if readers have the cell that prints it."""
+        return as_stored(tie) if self.shortened.isdisjoint(cells_of_numbers(tie.placeholder)) else as_number(tie)
+
+    def is_public_slide(self, keys: Any, at: str | None) -> bool:
+        """A slide quotes the cells that it names. If these are not public as a whole, it must find all it shows."""
         try:
             check_form(keys)
+            keys, carrier = public_slide(keys), at or keys.get("cell")
+            numbers = cells_of_numbers(f"{keys['title']}\n{keys.get('text', '')}")
+            named = [carrier, keys.get("cell"), keys.get("edit", "").partition(" ")[0], *numbers]
+            if not self.shortened.isdisjoint(named):
+                cell = cell_named(carrier, self.cells, "at") if carrier else Node(EMPTY_CELL)
+                written(keys, cell, self.cells, self.records, is_in_file=True)
         except Mistake:
             return False
-        named = [at, keys.get("cell"), keys.get("edit", "").partition(" ")[0]]
-        return self.removed.isdisjoint(named) and marker_in_text(keys["title"]) is None
-
-    def is_public_edit(self, edit: Any) -> bool:
-        if not isinstance(edit, dict):
-            return False
-        runs = edit.get("runs") if isinstance(edit.get("runs"), list) else []
-        has_note = marker_in_code(str(edit.get("new"))) is not None
-        return not has_note and self.shortened.isdisjoint(map(str, [edit.get("cell"), *(runs or [])]))
+        return marker_in_text(keys["title"]) is None
 
     def content(self) -> bytes:
         """The file, in the layout that Jupyter writes."""
@@ -94,12 +94,8 @@ class PublicNotebook:
 
     def saved_edits(self) -> bytes | None:
         """The content of its file in `broken`, unless no public edit has outputs that fit the code."""
-        records = saved(self.file, self.original)
-        stated_edits = [edit for cell in self.cells for edit in stated(cell, "edits")]
-        wanted = [record_of(edit, records) for edit in stated_edits]
-        edits = [it for it in records if it in wanted and self.shortened.isdisjoint(run["id"] for run in it["cells"])]
-        record = {"version": 1, "code": hash_of_code(self.cells), "edits": edits}
-        return encoded(json.dumps(record, indent=2, ensure_ascii=False)) if edits else None
+        record = {"version": 1, "code": hash_of_code(self.cells), "edits": self.records}
+        return encoded(json.dumps(record, indent=2, ensure_ascii=False)) if self.records else None
 
     def deck_file(self) -> Path | None:
         return Beside.of(self.file, self.original).deck
@@ -133,6 +129,11 @@ class PublicNotebook:
             confirmation[0].strip() if confirmation else "",
         ]
         return encoded("\n\n".join(filter(None, parts)))
+
+
+def cells_of_numbers(text: str) -> list[str]:
+    """The ids that the text names in placeholders such as `{{mean wait: #; in queue}}`."""
+    return [name for placeholder in PLACEHOLDER.finditer(text) if (name := options_of(placeholder).get("in"))]
 
 
 def public_front_matter(settings: str) -> str:

@@ -9,8 +9,8 @@ from .markers import RUST_TOKEN
 
 LINK = re.compile(
     r"""\]\(\s*(?:<([^>\n]+)>|((?:[^\s()]|\([^\s()]*\))+))"""  # [text](path), or ![text](<a path>)
-    r"""|^ {0,3}\[[^\]\n]+\]:[ \t]*<?([^\s>]+)"""  # [label]: path
-    r"""|\b(?:src|href|poster)=(?:"([^"]+)"|'([^']+)'|([^\s>]+))"""
+    r"""|^[> \t]*\[[^\]\n]+\]:\s*(?:<([^>\n]+)>|(\S+))"""  # [label]: path
+    r"""|\b(?i:src|href|poster)\s*=\s*(?:"([^"]+)"|'([^']+)'|([^\s>]+))"""
     r"""|\{(?:figure|image)\}[ \t]+(\S+)""",
     re.MULTILINE,
 )
@@ -23,7 +23,8 @@ PLACEHOLDER = re.compile(r"\{[^{}]*\}")
 def linked(markdown: str) -> list[str]:
     """The addresses of links and pictures. One in a comment is on no page, so it does not count."""
     addresses = ("".join(groups) for groups in LINK.findall(COMMENT.sub("", markdown)))
-    return [unquote(re.split("[#?]", html.unescape(address))[0]) for address in addresses]
+    unescaped = (html.unescape(re.sub(r"\\([^\w\s]|_)", r"\1", address)) for address in addresses)
+    return [unquote(re.split("[#?]", address)[0]) for address in unescaped]
 
 
 def quoted_data(markdown: str) -> list[str]:
@@ -32,7 +33,10 @@ def quoted_data(markdown: str) -> list[str]:
 
 
 def loaded(code: str) -> list[str]:
-    return [name.strip().strip('"') for name in LOAD.findall(code)]
+    """All the files of a line such as `:load solved.rs or mine.rs` count, unless they are one name in quotes."""
+    lines = (line.strip() for line in LOAD.findall(code))
+    choices = ([line] if re.fullmatch('"[^"]*"', line) else line.split(" or ") for line in lines)
+    return [name.strip().strip('"') for names in choices for name in names]
 
 
 def modules(code: str, stem: str) -> list[str]:

@@ -9,7 +9,7 @@ from typing import Any
 
 from .cells import cell_named, sections, slide_type, stated
 from .confirmation import confirmed, is_earlier
-from .edits import saved
+from .edits import public_records, saved
 from .front_matter import KEYS, split_front_matter
 from .mistake import Mistake
 from .private import public_cells, public_slide
@@ -84,7 +84,9 @@ class Script:
         self.remarks: list[str] = []
 
         self.cells = public_cells(with_numbers(cells), self.remarks.append)
+        self.private_ids = {cell.get("id") for cell in cells} - {cell.get("id") for cell in self.cells}
         self.beside = beside
+        self.records = public_records(beside.records, self.cells)
         self.sections = {id(cell): section for section in sections(self.cells) for cell in section}
         self.slides: list[Written] = []
         self.confirmed: set[str] | None = None
@@ -131,12 +133,16 @@ class Script:
             if entry.mistakes:
                 raise Mistake(entry.mistakes[0])
             if entry.line and (name := entry.at or entry.keys.get("cell")):
+                if name in self.private_ids:
+                    raise Mistake(
+                        f'the cell "{name}" is not public; remove this slide, or the tag that withholds the cell'
+                    )
                 carrier = cell_named(name, self.cells, "at" if entry.at else "cell")
             if (kind := slide_type(carrier)) in ("skip", "notes"):
                 self.remarks.append(f'{entry.place} is not shown: the cell "{carrier.id}" has the slide type {kind}')
                 return
             keys = public_slide(entry.keys)
-            content = written(keys, carrier, self.cells, self.beside.records, is_in_file=bool(entry.line))
+            content = written(keys, carrier, self.cells, self.records, is_in_file=bool(entry.line))
         except Mistake as mistake:
             self.mistakes.append(f"{entry.place} is left out: {mistake}")
             return

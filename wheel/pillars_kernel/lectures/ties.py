@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from .cells import cell_named, printed_by
+from .cells import cell_named, changed, printed_by
 from .mistake import Mistake
-from .private import Warn, changed
+from .private import Warn
 from .quantities import MEASURED, PLACEHOLDER, number_for, options_of, places_of
 
 STORED = r"""<span\s+data-tie=(?P<quote>["'])(?P<words>(?:(?!(?P=quote)).)*)(?P=quote)\s*>(?P<number>[^<]*)</span>"""

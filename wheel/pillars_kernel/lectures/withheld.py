@@ -1,43 +1,25 @@
-"""Which files a lecturer keeps to herself. Her site and her students' copy both leave them out.
-
-These are hidden files and folders, folders named `drafts`, and whatever a file `.pillarsignore` lists. That file has a
-pattern on each line, in a subset of the syntax of `.gitignore`:
-
-| line | withholds |
-|---|---|
-| `exam.ipynb`, `*.pdf`, `week-1?` | each file or folder with such a name, at any depth |
-| `answers/` | each folder with this name |
-| `notebooks/week-9/*.csv`, `/notes.md` | this path, counted from the folder of `.pillarsignore` |
-| `notebooks/**/old` | the same, where `**` stands for any number of folders |
-| `# text` | nothing: it is a comment |
-
-There are no exceptions with `!`. Unlike git, we ignore the case of letters, so that a slip publishes nothing.
-"""
+"""Which files are not published because of where they are. public_file.py judges a file by its content."""
 
 import os
-import unicodedata
-from fnmatch import fnmatchcase
 from pathlib import Path
 
-from .mistake import Mistake
+from .ignore_file import IGNORE_FILE, folded, is_ignored
 
-IGNORE_FILE = ".pillarsignore"
 NOTEBOOKS = "notebooks"
 # `pillars new` writes this file into the root of a course.
 REQUIREMENTS = "pillars-requirements.txt"
+SOLUTION_FOLDERS = ("exercises", "solution", "solutions", "solved")
+HOMEWORK_FILES = ("nbgrader_config.py", "gradebook.db")
+BACKUPS = ".pillars-updates"
+
+# Why a file is withheld. Each reason follows the name of one file, or a list of files.
+ON_PURPOSE = "drafts, hidden files and the files in .pillarsignore are withheld"
+SOLUTIONS = "solutions and grades are withheld; to publish a version for students, put it into another folder"
+OUTSIDE = "a symbolic link must lead to a file of the course; copy its target into the course"
 
 
-def is_withheld(path: Path) -> bool:
-    """Whether a file or a folder is withheld, or is a link to one that is.
-
-    Raises `Mistake`, with a sentence for the lecturer, if `.pillarsignore` cannot be understood."""
-    path = Path(os.path.abspath(path))
-    root = course_root(path)
-    return is_withheld_in(root, path) or is_withheld_in(Path(os.path.realpath(root)), Path(os.path.realpath(path)))
-
-
-def course_root(path: Path) -> Path:
-    """The folder of the course that contains an absolute path. Outside a course, it is the path's own folder."""
+def course_root(path: Path) -> Path | None:
+    """The folder of the course that contains an absolute path."""
     folders = [path, *path.parents] if path.is_dir() else list(path.parents)
     candidates = [
         # The outermost course counts, because a backup or a draft may be a copy of a whole course.
@@ -45,68 +27,33 @@ def course_root(path: Path) -> Path:
         *(folder.parent for folder in folders if folder.name == NOTEBOOKS),
         *(folder for folder in folders if (folder / IGNORE_FILE).is_file()),
     ]
-    return next(iter(candidates), folders[0])
+    return next(iter(candidates), None)
 
 
-def is_withheld_in(root: Path, path: Path) -> bool:
-    """Only the names below the root count, because a whole course may lie in a folder named `drafts`."""
-    if not path.is_relative_to(root):
-        return False
-    parts = path.relative_to(root).parts
-    names, is_folder = [folded(part) for part in parts], path.is_dir()
-    if any(name.startswith(".") for name in names) or matches("drafts/", names, is_folder):
-        return True
+def why_withheld(path: Path, root: Path) -> str | None:
+    """Why a file or a folder is withheld from the course in the real folder `root`, or is a link to one that is.
 
-    # As in git, a subfolder may have a list of its own.
-    for depth in range(len(parts)):
-        patterns = patterns_in(root.joinpath(*parts[:depth], IGNORE_FILE))
-        if any(matches(pattern, names[depth:], is_folder) for pattern in patterns):
-            return True
-    return False
+    Raises `Mistake`, with a sentence for the lecturer, if `.pillarsignore` cannot be understood."""
+    if reason := reason_for_place(path, root):
+        return reason
+    real = Path(os.path.realpath(path))
+    if real == path:
+        return None
+
+    leaves_course = path.is_relative_to(root) and not real.is_relative_to(root) and course_root(path) is not None
+    return OUTSIDE if leaves_course or not real.exists() else reason_for_place(real, root)
 
 
-def folded(name: str) -> str:
-    """The same text for all names that a file system on macOS or Windows may take for one."""
-    return unicodedata.normalize("NFC", name).casefold()
+def reason_for_place(path: Path, root: Path) -> str | None:
+    # Only the names on the way from the root count, because a whole course may lie in a folder named `drafts`.
+    top = Path(os.path.commonpath([root, path]))
+    if BACKUPS in path.parts or is_ignored(path, top):
+        return ON_PURPOSE
+
+    folders = [it for it in (path, *path.parents) if top in it.parents and it.is_dir()]
+    return SOLUTIONS if any(map(has_solutions, folders)) else None
 
 
-def patterns_in(file: Path) -> list[str]:
-    if not os.path.lexists(file):
-        return []
-    try:
-        content = file.read_bytes()
-        text = content.decode("utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig")
-    except OSError as error:
-        raise Mistake(f"cannot read {file} ({error.strerror}): make it a readable file") from None
-    except UnicodeError:
-        raise Mistake(f"{file} is not in UTF-8: save it again with that encoding") from None
-
-    patterns = []
-    for number, line in enumerate(map(str.strip, text.splitlines()), 1):
-        # A pattern that silently matched nothing would publish the file that it was meant to withhold.
-        if line.startswith("!"):
-            raise Mistake(f"{file}, line {number}: exceptions with `!` are not supported; list only what to withhold")
-        if line.startswith("#") or not line:
-            continue
-        if "\\" in line or " #" in line:
-            raise Mistake(f"{file}, line {number}: write only a pattern on this line, with `/` between its folders")
-        patterns.append(folded(line.removeprefix(".") if line.startswith("./") else line))
-    return patterns
-
-
-def matches(pattern: str, names: list[str], is_folder: bool) -> bool:
-    """Whether the pattern matches the path with these names, or one of the folders that lead to it."""
-    if pattern.endswith("/") and not is_folder:
-        names = names[:-1]
-    wanted = [part for part in pattern.split("/") if part]
-    return begins_with(names, wanted if "/" in pattern.rstrip("/") else ["**", *wanted])
-
-
-def begins_with(names: list[str], wanted: list[str]) -> bool:
-    if not wanted:
-        return True
-    if wanted[0] == "**":
-        return any(begins_with(names[skipped:], wanted[1:]) for skipped in range(len(names) + 1))
-    # A name such as `exam [old].ipynb` is also matched as it is written.
-    is_first = bool(names) and (names[0] == wanted[0] or fnmatchcase(names[0], wanted[0]))
-    return is_first and begins_with(names[1:], wanted[1:])
+def has_solutions(folder: Path) -> bool:
+    """Whether the folder is named after solutions, or is a course for homework."""
+    return folded(folder.name) in SOLUTION_FOLDERS or any((folder / name).exists() for name in HOMEWORK_FILES)
