@@ -85,8 +85,7 @@ Slides and tied numbers:
   `pillars accept --help`).
 
   These two checks need Python 3.10 or newer, but no packages. Without Python, a
-  notebook with tied numbers fails, and a notebook with slides gets a warning
-  that they were not checked.
+  notebook with slides or tied numbers fails.
 
 In CI:
   If you build Pillars from a clone, you need Rust and a C compiler. If your

@@ -2,7 +2,6 @@
 
 use crate::notebook::document::Document;
 use crate::notebook::{jupytext, lectures};
-use crate::setup::python;
 
 /// Tells what is wrong with the slides of the saved notebook, and returns the sentences that fail its check.
 pub fn check(notebook: &Document) -> Vec<String> {
@@ -10,12 +9,9 @@ pub fn check(notebook: &Document) -> Vec<String> {
         return vec![];
     }
 
-    let (failures, remarks): (Vec<String>, Vec<String>) = match python::find() {
-        Ok(_) => lectures::ask("check", &[notebook.path.as_os_str()], &[])
-            .unwrap_or_else(|error| (vec![format!("cannot check its slides: {error}")], vec![])),
-        // Jobs that compare only outputs may run on a machine without Python.
-        Err(error) => (vec![], vec![format!("its slides are not checked: {error}")]),
-    };
+    let (failures, remarks): (Vec<String>, Vec<String>) =
+        lectures::ask("check", &[notebook.path.as_os_str()], &[])
+            .unwrap_or_else(|error| (vec![format!("cannot check its slides: {error}")], vec![]));
 
     let name = notebook.path.display();
     for sentence in &failures {

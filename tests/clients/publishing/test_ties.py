@@ -218,7 +218,7 @@ def test_without_python_nothing_passes_unchecked(tmp_path: Path) -> None:
 
     for text, metadata, words, expected in [
         (stored(87), {}, "cannot check the numbers in its text: no Python found", 1),
-        ("A", {"pillars": {"slides": [{"title": "A"}]}}, "warning: its slides are not checked: no Python found", 0),
+        ("A", {"pillars": {"slides": [{"title": "A"}]}}, "cannot check its slides: no Python found", 1),
         (r"## $\frac{{a}}{b}$ is #1", {}, "unchanged", 0),
     ]:
         notebook.cells[1].update(source=text, metadata=metadata)
