@@ -268,6 +268,35 @@ fn export_keeps_shadowing_and_guards_that_change_nothing() {
 }
 
 #[test]
+fn a_run_replaces_only_the_files_of_earlier_runs() {
+    let dir = scratch("own-files");
+    let write = |name: &str, text: &str| fs::write(dir.join(name), text).unwrap();
+    let run = ["run", "a.ipynb", "--output-dir", "out"];
+    for code in ["1", "2"] {
+        write("a.ipynb", &notebook_of(&[code]));
+        expect(&dir, &run, 0, "ran in");
+    }
+    assert_eq!(printed(&dir.join("out/a.ipynb")), "2\n");
+
+    for own in [notebook_of(&["my_answer()"]), "not a notebook".to_owned()] {
+        write("out/a.ipynb", &own);
+        expect(&dir, &run, 1, "out/a.ipynb is not replaced");
+        assert_eq!(fs::read_to_string(dir.join("out/a.ipynb")).unwrap(), own);
+    }
+
+    let mut notebook = read_notebook(&dir.join("a.ipynb"));
+    notebook["nbformat_minor"] = 5.into();
+    notebook["cells"][0]["id"] = "two".into();
+    let edit = serde_json::json!({ "cell": "two", "old": "2", "new": "3", "runs": ["two"] });
+    notebook["cells"][0]["metadata"]["pillars"]["edits"] = vec![edit].into();
+    write("a.ipynb", &notebook.to_string());
+    fs::create_dir(dir.join("broken")).unwrap();
+    write("broken/a.json", "[1, 2]");
+    expect(&dir, &["accept", "a.ipynb"], 1, "broken/a.json is not replaced");
+    assert_eq!(fs::read_to_string(dir.join("broken/a.json")).unwrap(), "[1, 2]");
+}
+
+#[test]
 fn jupytexts_files_run_also_beyond_an_error() {
     let dir = scratch("jupytext");
     fs::write(dir.join("a.md"), "# A\n```rust\nNone::<u8>.unwrap()\n```\n```rust\n6 * 7\n```")

@@ -20,6 +20,7 @@ pub mod lectures;
 pub mod lint;
 pub mod run;
 pub mod run_files;
+mod run_outputs;
 pub mod text;
 pub mod uninstall;
 pub mod update;

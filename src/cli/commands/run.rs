@@ -9,6 +9,7 @@ use std::rc::Rc;
 use anyhow::{Result, anyhow, bail};
 use clap::Args;
 
+use crate::commands::run_outputs;
 use crate::files::hint;
 use crate::notebook::document::Document;
 use crate::notebook::execution::{Manner, Outcome, execute, notebooks};
@@ -69,7 +70,7 @@ pub struct Run {
     /// Save the outputs in the notebooks themselves
     #[arg(long, conflicts_with = "output_dir")]
     in_place: bool,
-    /// Save the executed notebooks in DIR
+    /// Save the executed notebooks in DIR, where only those of earlier runs are replaced
     #[arg(long, value_name = "DIR")]
     output_dir: Option<PathBuf>,
     /// Report a cell that fails and continue, with exit status 0; a timeout still ends the run
@@ -92,12 +93,16 @@ impl Run {
             jupytext::refuse(&self.paths, "is text and cannot hold outputs: use --output-dir")?;
         }
         let (documents, targets) = self.jobs()?;
+        let is_elsewhere = self.output_dir.is_some();
         let finish = move |document: Document, outcome, took| {
-            if let Some(target) = targets.get(&document.path)
-                && !document.save(target)?
-                && outcome == Outcome::Fine
-            {
-                return Ok(Outcome::Failed(None));
+            if let Some(target) = targets.get(&document.path) {
+                let is_saved = document.save(target)?;
+                if is_saved && is_elsewhere {
+                    run_outputs::record(target, &document)?;
+                }
+                if !is_saved && outcome == Outcome::Fine {
+                    return Ok(Outcome::Failed(None));
+                }
             }
             if outcome == Outcome::Fine {
                 told!("{}: ran in {}", document.path.display(), seconds(took));
@@ -135,6 +140,11 @@ impl Run {
                     );
                 }
                 targets.insert(notebook, target);
+            }
+        }
+        if self.output_dir.is_some() {
+            for document in &documents {
+                run_outputs::check_replaceable(&targets[&document.path], document)?;
             }
         }
         for parent in targets.values().filter_map(|target| target.parent()) {

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::rc::Rc;
 
-use anyhow::{Context as _, Result, anyhow};
+use anyhow::{Context as _, Result, anyhow, ensure};
 use pillars_ipc::Originals;
 use pillars_parse::directives::take_commands;
 use serde_json::{Value, json};
@@ -273,6 +273,9 @@ fn keep(
         told!("{name}: is not what the notebook's edits give now; `pillars accept` saves that");
         return Ok(Outcome::Failed(None));
     }
+    // Our own file has these keys even if git has left a conflict in it.
+    let is_ours = !file.exists() || text.contains("\"code\":") && text.contains("\"edits\":");
+    ensure!(is_ours, "{name} is not replaced, because this command did not write it: move it away");
     let folder = file.parent().map_or(Ok(()), fs::create_dir_all);
     let written = folder.and_then(|()| write_whole(file, format!("{record:#}\n").as_bytes()));
     written.map_err(|error| anyhow!("cannot write {name}: {error}{}", hint(&error)))?;

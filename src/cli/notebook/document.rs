@@ -138,7 +138,9 @@ impl Document {
         let is_same = || fs::canonicalize(path).ok() == fs::canonicalize(&self.path).ok();
         let is_other = |text: String| text != self.text && is_same();
         if fs::read_to_string(path).is_ok_and(is_other) {
-            let beside = path.with_extension("ran.ipynb");
+            let names = (2..).map(|number| path.with_extension(format!("ran-{number}.ipynb")));
+            let mut names = [path.with_extension("ran.ipynb")].into_iter().chain(names);
+            let beside = names.find(|name| name.symlink_metadata().is_err()).unwrap_or_default();
             told!(
                 "{}: not overwritten, because the file was changed during the run; the executed notebook is in {}",
                 path.display(),
