@@ -29,6 +29,7 @@ fn a_copy_gives_no_result_away_and_then_shows_what_the_original_shows() {
         assert!(!text.contains("\"output_type\""), "{}", copy.display());
         assert!(of_code(&copy, "execution_count").iter().all(Value::is_null));
         assert!(text.contains("spoilers/"), "{} has its claims", copy.display());
+        assert!(!text.contains("fn answer_key"), "{} shows its key", copy.display());
     }
     let (name, sentence) = ("00-pillars.ipynb", "A second look cuts the time by three quarters");
     let code = |notebook: &Path| Value::from(of_code(notebook, "source")).to_string();
@@ -63,26 +64,33 @@ fn a_copy_with_results_does_not_look_as_if_it_had_run_and_no_file_is_replaced() 
 }
 
 #[test]
-fn a_copy_has_only_the_solved_steps_that_are_loaded_unless_more_are_asked_for() {
+fn a_copy_has_no_solved_step_unless_some_are_asked_for() {
     let folder = scratch("copy-solutions");
     let notebooks = |part: &str| {
         let entries = fs::read_dir(folder.join(part)).into_iter().flatten();
         let paths = entries.map(|entry| entry.unwrap().path());
         paths.filter(|path| path.is_file()).collect::<std::collections::BTreeSet<_>>()
     };
-    copy(&folder, &["--with-results", "--solutions", "none"]);
-    assert!(!folder.join("store/solved").exists());
+    let update = || assert!(bare_pillars().arg("update").arg(&folder).status().unwrap().success());
+    update();
+    assert!(!copy(&folder, &["--with-results"]).contains("has solutions"));
+    assert!(folder.join("store/3-log.ipynb").exists() && !folder.join("store/solved").exists());
 
+    // Each step has a choice between the solution and a file that the student has.
     let steps = notebooks("store");
     let cells = steps.iter().flat_map(|step| of_code(step, "source"));
     let loaded = cells.flat_map(|cell| cell.as_array().unwrap().clone()).filter_map(|line| {
-        Some(folder.join("store").join(line.as_str()?.strip_prefix(":load ")?.trim()))
+        let files = line.as_str()?.trim().strip_prefix(":load ")?;
+        let (solved, own) = files.split_once(" or ").unwrap();
+        assert!(steps.contains(&folder.join("store").join(own)), "{own}");
+        Some(folder.join("store").join(solved))
     });
-    assert!(!copy(&folder, &["--with-results"]).contains("has solutions"));
+    copy(&folder, &["--with-results", "--solutions", "loaded"]);
+    update();
     assert_eq!(notebooks("store/solved"), loaded.collect());
 
     copy(&folder, &["--with-results", "--solutions", "all"]);
     assert_eq!(notebooks("store/solved").len(), steps.len());
     let said = copy(&folder, &["--with-results"]);
-    assert!(said.contains("6-membership.ipynb was there already and has solutions"), "{said}");
+    assert!(said.contains("store/solved was there already and has solutions"), "{said}");
 }

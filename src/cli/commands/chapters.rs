@@ -17,8 +17,8 @@ use crate::update::record::{self, Record, Source};
 /// Copy the chapters without their results, for VS Code, GitHub and other viewers
 ///
 /// Most viewers show the cells that JupyterLab keeps collapsed, and therefore give the results away. For this
-/// reason the copy has no outputs, the explanations of predictions are folded, and the titles and claims that state
-/// their results are moved to the subfolder `spoilers`. Keep that subfolder, because the cells read it. When you
+/// reason the copy has no outputs, and the explanations of predictions are folded. The titles and claims that state
+/// their results, and the keys of the answer sheets, are moved to the subfolder `spoilers`. Keep that subfolder, because the cells read it. When you
 /// run the copy, it shows the same results as the original.
 ///
 /// No file is overwritten. To bring a copy up to date, use `pillars update`.
@@ -31,15 +31,15 @@ pub struct Chapters {
     #[arg(long)]
     with_results: bool,
     /// Which solved steps of the project to copy
-    #[arg(long, value_enum, value_name = "WHICH", default_value = "loaded")]
+    #[arg(long, value_enum, value_name = "WHICH", default_value = "none")]
     solutions: Solutions,
 }
 
 #[derive(Clone, Copy, ValueEnum)]
 enum Solutions {
-    /// No step, so that you can hand out each solution after its deadline
+    /// No step, because the steps may be graded
     None,
-    /// Steps 2 to 5, which later steps load
+    /// Steps 2 to 5, which later steps load in place of your own work
     Loaded,
     /// All six steps
     All,
@@ -106,17 +106,14 @@ pub fn originals() -> Result<PathBuf> {
 pub fn offer_for(folder: &Folder, originals: &Path) -> Result<Offer> {
     let edition =
         if folder.has("spoilers") { Edition::WithoutResults } else { Edition::WithResults };
-    // A lecturer may hand out the solved steps one by one, so a copy of the project gets no further ones.
-    let is_withheld = |name: &str| {
-        let is_extra = folder.has("store") || Solutions::Loaded.leaves_out(name);
-        Solutions::None.leaves_out(name) && is_extra && !folder.has(name)
-    };
+    // A lecturer may hand out the solved steps one by one, so a copy gets corrections only for those that it has.
+    let is_withheld = |name: &str| Solutions::None.leaves_out(name) && !folder.has(name);
     Offer::chapters(originals, edition, is_withheld)
 }
 
 /// Copies the files that do not exist yet, so that the reader's changes are kept.
 pub fn copy(originals: &Path, folder: &Path, edition: Edition) -> Result<Count> {
-    copy_with(originals, folder, edition, Solutions::Loaded)
+    copy_with(originals, folder, edition, Solutions::None)
 }
 
 fn copy_with(

@@ -1,4 +1,4 @@
-//! Takes the answers to a chapter's predictions out of sight, for viewers that do not collapse cells.
+//! Takes the answers to a chapter's predictions and problems out of sight, for viewers that do not collapse cells.
 //!
 //! A prediction has a question, cells that show the result, a folded answer, an explanation, and a cell with claims.
 
@@ -18,13 +18,16 @@ const EXPLAINED: &str = " and its explanation";
 /// How a cell begins whose claims were moved to a file.
 const INCLUDED: &str = "// Checks the text above.\ninclude!";
 
+/// What the cell with the key of an answer sheet defines.
+const ANSWER_KEY: &str = "fn answer_key(";
+
 /// The calls whose first argument is a title or a claimed sentence.
 const CALLS: [&str; 6] = ["claim(", "arithmetic(", "::new(", "::logs(", ".title(", ".caption("];
 
 /// What was moved out of the code, by the paths of its files from the notebook's folder.
 pub type Spoilers = BTreeMap<String, String>;
 
-/// Folds the explanations, and moves the titles of results and the claims about them to files, which the cells include.
+/// Folds the explanations. Moves the titles of results, the claims about them and the answer key to files, which the cells read.
 /// With the returned files beside it, the notebook gives the same outputs as before.
 pub fn conceal(cells: &mut [Value]) -> Spoilers {
     let mut spoilers = Spoilers::new();
@@ -46,6 +49,14 @@ pub fn conceal(cells: &mut [Value]) -> Spoilers {
             let path = moved(source(cell).to_owned(), "rs", &mut spoilers);
             cell["source"] = format!("{INCLUDED}(\"{path}\")").into();
         }
+    }
+
+    let has_key =
+        |cell: &&mut Value| cell["cell_type"] == "code" && source(cell).contains(ANSWER_KEY);
+    for cell in cells.iter_mut().filter(has_key) {
+        let path = moved(source(cell).to_owned(), "rs", &mut spoilers);
+        cell["source"] =
+            format!("// Loads what checks your answers to the problems.\n:load {path}").into();
     }
     spoilers
 }

@@ -157,8 +157,8 @@ pub fn obsolete(folder: &Folder, offer: &Offer, record: &Record, originals: &Pat
 
     // A copy may have files that it would not get today, such as a solved step.
     let is_kept_back = |name: &str| {
-        offer.source == Source::Pillars
-            && (name.starts_with("course/") || originals.join(name).exists())
+        let is_ours = name.starts_with("course/") || originals.join(name).exists();
+        name.starts_with("store/solved/") || offer.source == Source::Pillars && is_ours
     };
     once.retain(|path, name| {
         !offer.files.contains_key(path) && folder.has(path) && !is_kept_back(name)

@@ -81,8 +81,8 @@ pub const COMMANDS: &[Command] = &[
     }),
     (
         load::LOAD,
-        "FILE",
-        "adds the functions and types of another notebook, or of a `.rs` file",
+        "FILE [or FILE]",
+        "adds the functions and types of another notebook or a `.rs` file: the first that exists",
         // `load::with_loaded` removes each `:load` that succeeds, so only failures get here.
         Rust::refuse_to_load,
     ),

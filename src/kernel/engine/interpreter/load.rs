@@ -26,7 +26,7 @@ pub fn with_loaded(
 ) -> (Split, Cell) {
     let mut loaded = Loaded::new(writes_items);
     parts.commands.retain(|command| {
-        named(command).is_none_or(|file| loaded.add(&folder.join(file)).is_err())
+        named(command).is_none_or(|files| loaded.add(&chosen(files, folder)).is_err())
     });
     for own in parts.items.iter().chain(&parts.tests) {
         make_room_for(&mut loaded.parts.tests, own);
@@ -69,10 +69,18 @@ pub fn left_out(notebook: &Path) -> Vec<LeftOut> {
     loaded.left_out
 }
 
-/// The file that a command loads.
-fn named(command: &str) -> Option<&Path> {
-    let file = command.strip_prefix(LOAD).filter(|file| file.starts_with(' '))?;
-    Some(Path::new(file.trim().trim_matches('"')))
+/// What follows the command's name.
+fn named(command: &str) -> Option<&str> {
+    command.strip_prefix(LOAD).filter(|files| files.starts_with(' '))
+}
+
+/// The file that `:load` takes. Of the choices in `solved.ipynb or mine.ipynb`, that is the first that exists, or else the last.
+fn chosen(files: &str, folder: &Path) -> PathBuf {
+    // The word may also be part of one file's name.
+    let names = [files].into_iter().chain(files.split(" or "));
+    let mut paths = names.map(|name| folder.join(name.trim().trim_matches('"')));
+    let last = paths.clone().last().unwrap_or_default();
+    paths.find(|path| path.exists()).unwrap_or(last)
 }
 
 /// The definitions from Rust files, and from cells that have no statements. As in a notebook, the last definition of a name
@@ -143,8 +151,8 @@ impl<'a> Loaded<'a> {
                 text => text.as_str().unwrap_or_default().to_owned(),
             };
             let parts = split_with(&code, self.writes_items);
-            for file in parts.commands.iter().filter_map(|command| named(command)) {
-                self.add(&notebook.with_file_name(file))?;
+            for files in parts.commands.iter().filter_map(|command| named(command)) {
+                self.add(&chosen(files, &notebook.with_file_name("")))?;
             }
             let cell = format!("cell {} of {name}", at + 1);
             let Split { has_errors, statements, tail, items, .. } = parts;
@@ -197,10 +205,10 @@ fn head(item: &Item) -> String {
 impl Rust {
     /// Says why a file was not loaded.
     pub(super) fn refuse_to_load(&mut self, file: &str, io: &dyn CellIo) -> Result<(), CellError> {
-        let file = file.trim_matches('"');
-        let path = self.session.settings.folder.join(file);
+        let folder = &self.session.settings.folder;
+        let path = chosen(file, folder);
         let why = match Loaded::new(&|_| None).add(&path) {
-            _ if file.is_empty() => {
+            _ if file.trim_matches('"').is_empty() => {
                 "`:load` needs a notebook or a Rust file, as in `:load 1-register.ipynb` or `:load store.rs`".to_owned()
             }
             Err(Unloadable::Syntax(at, said)) => {
@@ -208,7 +216,7 @@ impl Rust {
                 let Some(started) = &self.started else { return Err(not_started()) };
                 return Err(error_in_file(&at, &said, self.cell_number, &started.compiler));
             }
-            Err(Unloadable::Other(why)) if !path.exists() && path == Path::new(file) => {
+            Err(Unloadable::Other(why)) if !path.exists() && path == chosen(file, Path::new("")) => {
                 format!("{why}: a path starts at this notebook's folder")
             }
             Err(Unloadable::Other(why)) => why,
