@@ -142,6 +142,7 @@ static UNANSWERED: Mutex<Option<String>> = Mutex::new(None);
 
 /// Ends the cell at the next opportunity, because nobody can answer its question. It cannot end at
 /// once, because the question comes from within the standard library.
+#[cfg(all(target_os = "linux", feature = "notebook"))]
 pub(crate) fn end_for_input(reason: String) {
     *UNANSWERED.lock().unwrap_or_else(PoisonError::into_inner) = Some(reason);
     interrupt::raise();
