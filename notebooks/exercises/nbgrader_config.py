@@ -18,6 +18,8 @@ PILLARS_HOME must not name a folder that students can read, because the compiled
   `// This cell may take 300 seconds.`
 - An assignment can load notebooks and Rust files that students submit with it, as in `:load my-solution.ipynb` or
   `:load store.rs`. nbgrader grades only the notebooks that are in source/NAME.
+- Put the data files of an assignment in source/NAME. A submission cannot read your home folder, unless you list a path
+  in the course's visible.txt.
 - Tests should print nothing, because `nbgrader validate` treats text on standard error as a failure, although grading
   does not.
 """
@@ -26,12 +28,9 @@ import os
 import pathlib
 import re
 import shutil
-import subprocess
 import sys
 import uuid
 
-from jupyter_client.manager import AsyncKernelManager
-from jupyter_core.paths import jupyter_runtime_dir
 from nbconvert.preprocessors.sanitize import SanitizeHTML
 from nbformat import NotebookNode
 from nbgrader.api import Gradebook
@@ -40,6 +39,14 @@ from nbgrader.preprocessors import DeduplicateIds, Execute, OverwriteCells
 
 c = get_config()  # noqa: F821 (nbgrader gives it to this file)
 COURSE = pathlib.Path(__file__).resolve().parent
+
+# If the import raised its error, nbgrader would ignore this file and grade without isolation.
+sys.path.append(str(COURSE))
+try:
+    from pillars_isolation import isolate
+except ImportError as error:
+    sys.exit(f"Nothing is graded ({error}): run `pillars homework upgrade {COURSE}` to restore the isolation.")
+WalledKernel = isolate(COURSE)
 
 c.CourseDirectory.course_id = "pillars"
 # What rust-analyzer has compiled in the folder of a lab is not copied for grading.
@@ -156,105 +163,13 @@ def lend_notebooks(names, folder):
     return lent
 
 
-# Runs a command that sees, of the course, nothing but its own folder, and there no graded notebook: neither solutions and hidden tests, nor grades, nor
-# what others have handed in. Nor does it see the exercises in the kernel's checkout, also not as its tests and its git have them, or what the kernel keeps
-# of all these: their text in its history, what they printed, and compiled, in its cache. Nor what opens a running JupyterLab or another machine. What it
-# writes elsewhere than in its own folder is gone when it ends. No program outside hears it: systemd, Docker and tmux run what they are told. It has no
-# right to take the walls down, and what it starts ends with it.
-WALLS = """
-python=$1; course=$2; checkout=$3; jupyter=$4; hidden=$5; here=$PWD; shift 5
-hide() {
-    if [ -d "$1" ]; then mount -t tmpfs none "$1" || exit 1
-    elif [ -e "$1" ]; then mount --bind /dev/null "$1" || [ ! -e "$1" ] || exit 1; fi
-}
-kept=${PILLARS_HOME:-${XDG_DATA_HOME:-$HOME/.local/share}/pillars}
-crates=${CARGO_HOME:-$HOME/.cargo}
-mkdir -p "$kept" "$crates"
-# All that is mounted so far becomes read-only, by `mount_setattr`: mount(8) cannot do that before version 2.39.
-"$python" -I -c "import ctypes; exit(ctypes.CDLL(None).syscall(442, -100, b'/', 0x8000, (ctypes.c_uint64 * 4)(1), 32))" || exit 1
-# Other kernels work there. From here they cannot be seen, and so their folders would be taken for left behind.
-hide /dev/shm
-# Lets a folder be written to, in memory.
-forget() {
-    [ -w "$1" ] && return
-    memory=$(mktemp -d /dev/shm/XXXXXX) && mkdir "$memory/new" "$memory/work" &&
-        mount -t overlay -o "userxattr,lowerdir=$1,upperdir=$memory/new,workdir=$memory/work" none "$1"
-}
-# Linux refuses an overlay for a folder that contains a mount point, as /tmp does under WSL. Such a folder is replaced by one in memory that shows
-# the same entries, read-only.
-replace() (
-    cd "$1" && mount -t tmpfs none "$1" || exit 1
-    for entry in ./* ./.[!.]* ./..?*; do
-        if [ -L "$entry" ]; then cp -P "$entry" "$1"; continue
-        elif [ -d "$entry" ]; then mkdir "$1/$entry"
-        elif [ -e "$entry" ]; then : > "$1/$entry"
-        else continue; fi
-        mount --no-canonicalize --rbind "$entry" "$1/$entry"
-    done 2> /dev/null
-    true  # Other programs may have removed an entry meanwhile.
-)
-forget /tmp 2> /dev/null || replace /tmp || exit 1
-unset TMPDIR
-# For `:dep`, which does without where a file system does not allow it.
-forget "$kept"; forget "$crates"
-if [ -e "$checkout/notebooks/store/solved" ]; then for part in notebooks/exercises notebooks/store/solved tests .git; do hide "$checkout/$part"; done; fi
-# Solvers elsewhere on this machine, one path on each line.
-printf '%s\\n' "$hidden" | while IFS= read -r path; do hide "$path"; done || exit 1
-mount -t tmpfs none "$course" && mkdir -p "$here" && mount --no-canonicalize --bind . "$here" && mount -o remount,bind,rw "$here" && cd "$here" || exit 1
-# Every test has a `grade_id`. A notebook without one is the student's own, which the graded one may load.
-for notebook in ./*.ipynb; do grep -q '"grade_id"' "$notebook"; [ $? = 1 ] || hide "$notebook"; done
-hide "$kept/history.jsonl"
-hide "$kept/output"
-hide "${PILLARS_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/pillars}/cells"
-export PILLARS_HISTORY=0 XDG_CACHE_HOME=/dev/shm
-hide "$jupyter"
-unset JUPYTERHUB_API_TOKEN JPY_API_TOKEN JUPYTER_TOKEN
-hide "$HOME/.ssh"
-hide /run/user
-# Where programs listen. Some do so for a moment only; some in another container.
-{ sed -n 's|^[^/@]*/|/|p' /proc/net/unix; find /run/ /var/run/ -type s 2> /dev/null; } | sort -u | while read -r socket; do hide "$socket"; done || exit 1
-# Some containers have walls, but no processes of their own.
-apart="unshare --pid --fork --kill-child --mount-proc"
-$apart true 2> /dev/null || apart=
-exec setpriv --pdeathsig KILL $apart setpriv --no-new-privs --bounding-set=-all --inh-caps=-all "$@"
-"""
-# The folders of the checkout and of Jupyter follow, the other paths to hide, and the command.
-WALLED = ["unshare", "--map-root-user", "--mount", "sh", "-c", WALLS, "walls", sys.executable, str(COURSE)]
-NO_WALLS = os.environ.get("PILLARS_NO_WALLS") == "1"
-
-
 def before_grading(assignment, student, notebooks):
-    # Linux lets every user build walls, but for some containers and distributions; macOS does not know them.
-    tried = None if NO_WALLS else subprocess.run(["env", *WALLED, "", "", "", "true"], capture_output=True, text=True)
-    if tried and tried.returncode != 0:
-        sys.exit(f"""{tried.stderr}
-Nothing is graded: this machine forbids the walls around students' code. On Ubuntu this allows them until the next start:
-    sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-With PILLARS_NO_WALLS=1 in its environment nbgrader grades without them. The code can then read and change all that you can.""")
+    WalledKernel.check_walls()
     # Before the code could read what they lead to. Those that it makes itself are removed when it has run.
     keep_only_files(pathlib.Path(notebooks[0]).parent)
 
 
 c.Autograde.pre_convert_hook = before_grading
-
-
-def hidden_paths(program):
-    """The solvers that are installed beside the kernel, and the paths that `pillars homework` or the lecturer has listed."""
-    listed = COURSE / "hidden.txt"
-    lines = os.fsdecode(listed.read_bytes()).splitlines() if listed.exists() else []
-    paths = [COURSE / os.path.expanduser(line.strip()) for line in lines if line.strip()]
-    return [program.parent.parent / "share/pillars/homework", *paths]
-
-
-class WalledKernel(AsyncKernelManager):
-    def format_kernel_cmd(self, *given, **options):
-        command = super().format_kernel_cmd(*given, **options)
-        if NO_WALLS:
-            return command
-        # From target/release/pillars; there is none where pip has installed it.
-        program = pathlib.Path(command[0]).resolve()
-        hidden = "\n".join(map(str, hidden_paths(program)))
-        return [*WALLED, str(program.parent / "../.."), jupyter_runtime_dir(), hidden, *command]
 
 
 # Tables without scripts, and figures as pictures: the Formgrader shows outputs with the lecturer's rights.
@@ -322,7 +237,6 @@ class ExecuteWalled(Execute):
         return cell, resources
 
 
-sys.path.append(str(COURSE))
 # A course whose folder `homework` is from an earlier version counts by the clock until it is upgraded.
 if (COURSE / "homework/limits.py").is_file():
     from homework.limits import ProcessorLimit
