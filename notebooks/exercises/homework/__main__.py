@@ -19,15 +19,11 @@ COMMANDS = {
     "grade": "grade downloaded archives and COURSE/submitted; write the feedback, grades.csv and upload.csv",
     "hand-back": "pack a set's feedback into one archive for Moodle, Canvas or a JupyterHub",
     "solve": "write each student's notebooks with the right answers to COURSE/solutions, for your own use",
-    "upgrade": "show which grades this version's markers would change; then back the course up, and use them",
+    "upgrade": "renew a course's isolation; show which grades this version's markers would change, and use them",
     "formgrader": "open nbgrader's Formgrader in the browser, to mark written answers beside their marking guide",
     "nbgrader": "run a command of nbgrader in the course, for the assignments that are the same for all students",
 }
 DELIVERIES = ("hand-out", "hand-back")
-UNSAFE_UPLOAD = (
-    "Warning: do not import this upload.csv, because its blank cells erase grades and excusals on the platform. "
-    "This course's program has been edited, so Pillars does not correct it: run `pillars homework upgrade COURSE`."
-)
 NO_UPLOAD = (
     "This course has earlier markers. `pillars homework upgrade COURSE` shows what new ones would change.\n"
     "Warning: until then there is no upload.csv. grades.csv has 0 for missing work, so importing it would overwrite "
@@ -73,6 +69,7 @@ def arguments() -> argparse.Namespace:
             add("--ignore", metavar="CODE", help="set the file with this code aside", **many)
             add("--column", metavar="SET=HEADING", help="the column of the class list for a set's grades", **many)
             add("--overwrite", metavar="SET=STUDENT", help="replace the grade or excusal on the platform", **many)
+            add("--repeat", metavar="SET", help="write again the set's grades that the class list lacks", **many)
             add("--again", action="store_true", help="also run the submissions that have not changed")
         else:
             add("sets", metavar="SET", nargs="*", default=[], help="such as hw-queues (default: all)")
@@ -123,28 +120,27 @@ def grade(folder: Path, asked: argparse.Namespace) -> None:
     names = [it for it in asked.sets if it not in paths]
     for path in (it for it in paths if not Path(it).exists()):
         raise Refusal(f"there is no file {path}: check the name of the download")
-    options = [Path(it).resolve() for it in paths], asked.count, asked.ignore, asked.column, asked.again
+    downloads = [Path(it).resolve() for it in paths]
+    options = downloads, asked.count, asked.ignore, asked.column, asked.again, asked.overwrite, asked.repeat
 
-    has_options, is_safe = hasattr(commands, "Options"), importlib.util.find_spec("homework.ledger") is not None
-    if (any(options) and not has_options) or (asked.overwrite and not is_safe):
-        raise Refusal(f"the program of {folder} is too old for this: run `pillars homework upgrade COURSE` first")
-
-    if is_safe:
-        from homework.course import Course
-        from homework.upload import renewing_upload
-
-        commands.choose_columns(Course(folder), asked.column)
-        with renewing_upload(Course(folder), asked.overwrite):
-            commands.grade(folder, names, commands.Options(*options))
+    if hasattr(commands, "Options"):
+        commands.grade(folder, names, commands.Options(*options))
         show_next("hand-back", folder, names)
         return
+    if any(options):
+        raise Refusal(f"the program of {folder} is too old for this: run `pillars homework upgrade COURSE` first")
 
     # The warning comes last, so that it does not scroll away.
     try:
-        commands.grade(folder, names, *([commands.Options(*options)] if has_options else []))
+        commands.grade(folder, names)
         show_next("hand-back", folder, names)
     finally:
-        print(UNSAFE_UPLOAD if has_options else NO_UPLOAD)
+        print(NO_UPLOAD)
+
+
+def given_paths(asked: argparse.Namespace) -> list[Path]:
+    paths = [vars(asked).get("list"), vars(asked).get("file"), *(asked.sets if asked.command == "grade" else [])]
+    return [Path(it).resolve() for it in paths if it and os.path.exists(it)]
 
 
 def start_nbgrader(folder: Path, asked: argparse.Namespace) -> NoReturn:
@@ -173,23 +169,26 @@ def main() -> None:
     if not importlib.util.find_spec("nbgrader"):
         sys.exit(f"pillars: {sys.executable} has no nbgrader: activate its environment, or pip install nbgrader==0.9.6")
     is_nbgrader = asked.command in ("formgrader", "nbgrader")
-    needed = ["nbgrader_config.py"] if is_nbgrader else ["homework/commands.py", "students.json"]
-    if asked.command != "new" and not all((folder / it).exists() for it in needed):
+    has_homework = all((folder / it).exists() for it in ("homework/commands.py", "students.json"))
+    has_config = (folder / "nbgrader_config.py").exists()
+    if asked.command != "new" and not (has_config and (has_homework or is_nbgrader or asked.command == "upgrade")):
         sys.exit(f"pillars: {folder} is not a course with students: run `pillars homework new COURSE LIST` first")
     lock(folder)
 
-    originals = importlib.import_module("originals")  # from beside this file
-    if asked.command == "grade":
-        importlib.import_module("corrections").apply(folder)
-    # A course uses its own copy of this package, so that an update changes no task in the middle of a term.
-    is_for_any_course = asked.command in ("new", "upgrade", *DELIVERIES)
-    sys.path[0] = str(Path(__file__).resolve().parents[1] if is_for_any_course else folder)
+    hidden, markers = map(importlib.import_module, ("hidden", "markers"))  # from beside this file
+    sys.path[0] = str(Path(__file__).resolve().parents[1])
     # nbgrader calls alembic by its name.
     os.environ["PATH"] = os.pathsep.join([str(Path(sys.executable).parent), *os.get_exec_path()])
-    if asked.command != "new":
-        originals.record(folder)
-    if asked.command not in ("new", "assign", "solve", *DELIVERIES):
-        originals.check_hidden(folder)
+
+    from pillars_isolation.renewal import renew
+
+    # These come first, so that the files are hidden even if the command refuses them.
+    given = [*given_paths(asked), *hidden.of_arguments(folder, vars(asked).get("words", []))]
+    if has_config and (has_homework or asked.command != "new"):
+        renew(folder)
+        hidden.record(folder, given)
+    if asked.command in ("assign", "solve", "grade"):
+        markers.use_those_of(folder)
     if is_nbgrader:
         start_nbgrader(folder, asked)
 
@@ -199,7 +198,9 @@ def main() -> None:
         if asked.command == "new":
             same = {key or name: name for key, _, name in (it.rpartition("=") for it in asked.same)}
             commands.new(folder, asked.list, asked.encoding, same | dict.fromkeys(asked.different, ""))
-            originals.record(folder)
+            hidden.record(folder, given)
+        elif asked.command == "upgrade" and not has_homework:
+            print(f"{folder} has this version's isolation, and no individual homework to upgrade.")
         elif asked.command == "upgrade":
             from homework.upgrade import upgrade
 

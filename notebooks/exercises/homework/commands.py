@@ -2,12 +2,14 @@
 
 from dataclasses import dataclass, field
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import nbformat
 from jupyter_client.kernelspec import find_kernel_specs
+from nbgrader.api import Gradebook
 from nbgrader.converters import GenerateAssignment, GenerateFeedback
 
-from . import Refusal, roster
+from . import Refusal, made, roster
 from .collect import Collection, Entry
 from .course import Course, publish, write
 from .export import ExportAsText
@@ -19,7 +21,7 @@ from .notebook import outline, render
 from .report import Report, printable
 from .sets import SETS
 from .sheet import Sheet
-from .upload import take_list, write_upload
+from .upload import Points, Requests, take_list, write_upload
 
 # The Formgrader puts names into its pages as they are.
 NO_TAGS = str.maketrans("<>", "‹›")
@@ -34,16 +36,21 @@ def chosen(names: list[str], possible: list[str]) -> list[str]:
     return list(dict.fromkeys(names)) or possible
 
 
+def points_in(book: Gradebook) -> Points:
+    submissions = (it for assignment in book.assignments for it in assignment.submissions)
+    return {(it.name, it.student_id): max(0, it.score - it.late_submission_penalty) for it in submissions}
+
+
 def new(folder: Path, class_list: Path, encoding: str | None, answers: dict[str, str] | None = None) -> None:
     course, table = Course(folder), roster.read_table(class_list, encoding)
     course.create()
     before = course.people()
     folders = course.enrol([it for _, it in table.students], answers)
-    take_list(course, table, folders)
 
     students = course.people()
     absent = [it for it in students if it not in folders.values()]
     with Grader(folder).book() as book:
+        take_list(course, table, folders, points_in(book), class_list.stat().st_mtime_ns)
         for name, (*_, student) in students.items():
             if name in absent:
                 print(f"{name}: not in this list, but stays in the course")
@@ -55,7 +62,7 @@ def new(folder: Path, class_list: Path, encoding: str | None, answers: dict[str,
                 print(f"{name}: {student.name}, {student.key} (changed; it was {earlier.name}, {earlier.key})")
             fields = {"first_name": student.first, "last_name": student.last, "email": student.email}
             book.update_or_create_student(name, **{key: it.translate(NO_TAGS) for key, it in fields.items()})
-    print(f"Students in {folder}: {len(students)} ({len(students) - len(before)} new). Keep this folder private.")
+    print(f"Students in {folder}: {len(students)} ({len(students) - len(before)} new).")
 
 
 def register(course: Course, grader: Grader, name: str) -> None:
@@ -65,6 +72,8 @@ def register(course: Course, grader: Grader, name: str) -> None:
         text = nbformat.writes(outline(SETS[name].of("", "")))
         if source.parent.exists() and not (source.exists() and source.read_text("utf-8") == text):
             raise Refusal(f"{source.parent} is another assignment with the name of this set: rename it")
+        if not source.exists() and (release := course.notebook("release", ".", name)).exists():
+            raise Refusal(f"{release.parent} is another assignment with the name of this set: rename it")
         write(source, text)
         grader.run(GenerateAssignment, name, ".")
 
@@ -105,6 +114,8 @@ class Options:
     ignore: list[str] = field(default_factory=list)
     columns: list[str] = field(default_factory=list)
     again: bool = False
+    overwrite: list[str] = field(default_factory=list)
+    repeat: list[str] = field(default_factory=list)
 
 
 def need_kernel() -> None:
@@ -122,7 +133,7 @@ def choose_columns(course: Course, choices: list[str]) -> None:
 
 
 def grade_one(course: Course, grader: Grader, entry: Entry, report: Report, again: bool) -> float | None:
-    """Returns the points for the platform, unless they are in doubt."""
+    """Returns the points for the platform, unless they are in doubt or not final."""
     key = entry.name, entry.student
     try:
         for remark in mark(course, grader, entry, again):
@@ -137,7 +148,7 @@ def grade_one(course: Course, grader: Grader, entry: Entry, report: Report, agai
         return None
     waits = ", and an answer to read in the Formgrader" if result.is_unread else ""
     print(f"  {entry.student}: {result.score:g} of {result.most:g} points{waits}", flush=True)
-    return None if key in report.held else max(0, result.score - result.penalty)
+    return None if key in report.held or result.is_unread else max(0, result.score - result.penalty)
 
 
 def report_gaps(course: Course, grader: Grader, name: str, present: list[str], report: Report) -> None:
@@ -153,20 +164,23 @@ def report_gaps(course: Course, grader: Grader, name: str, present: list[str], r
             report.note(name, student, f"missing: no notebook of {who.name or who.key} was handed in{earlier}")
     if unread := ", ".join(it for it in present if it in graded and graded[it][1]):
         cure = "with `pillars homework formgrader COURSE`, and repeat `grade`"
-        report.note(name, "", f"not final: read the answers of {unread} {cure}")
+        report.note(name, "", f"held back from the tables: mark the written answers of {unread} {cure}")
 
 
 def export(folder: Path, grader: Grader) -> None:
-    table, fresh = folder / "grades.csv", folder / ".grades.csv"
-    with grader.book() as book:
+    table = folder / "grades.csv"
+    with grader.book() as book, TemporaryDirectory(dir=folder, prefix=".grades-") as unfinished:
+        fresh = Path(unfinished, table.name)
         ExportAsText(to=str(fresh), encoding="utf-8-sig", parent=grader.app).export(book)
-    publish(fresh, table)
+        publish(fresh, table)
     print(f"The grades are in {table}, and the feedback is in {folder / 'feedback'}.")
 
 
 def grade(folder: Path, names: list[str], options: Options | None = None) -> None:
     course, grader, report, options = Course(folder), Grader(folder), Report(), options or Options()
     names = chosen(names, course.assigned())
+    asked = Requests(options.overwrite, options.repeat)
+    asked.check(course, names)
     need_kernel()
     choose_columns(course, options.columns)
     for download in options.downloads:
@@ -192,8 +206,9 @@ def grade(folder: Path, names: list[str], options: Options | None = None) -> Non
     export(folder, grader)
     begun = [name for name in names if any(of == name for of, _ in entries)]
     with grader.book() as book:
-        write_upload(course, {it: book.find_assignment(it).max_score for it in begun or names}, points, report)
-    write(folder / "needs-a-look.txt", f"{report}\n")
+        most = {it: book.find_assignment(it).max_score for it in begun or names}
+    write_upload(course, most, points, report, asked)
+    made.put(course, folder / "needs-a-look.txt", f"{report}\n".encode())
     print(f"\n{report}", flush=True)
     if report.failures:
         raise Refusal(

@@ -12,6 +12,7 @@ from typing import Any
 
 import nbformat
 from nbformat import NotebookNode
+from pillars_isolation.renewal import make_private, renew
 
 from . import Refusal
 from .identity import People, returning
@@ -21,6 +22,9 @@ from .sets import SETS
 from .task import Task
 
 SHORTEST_SEED = 20
+# The files that the commands write as their own. A folder must have none of them when it becomes a course.
+RESERVED = ["class-list.json", "decisions.json", "identities.json", "made.json", "needs-a-look.txt", "upload.csv"]
+RESERVED += ["uploaded.json"]
 
 
 def write(path: Path, text: str, mode: int = 0o666) -> None:
@@ -36,7 +40,7 @@ def publish(fresh: Path, table: Path) -> None:
     """Replaces a table. An earlier one that differs gets a number."""
     if table.exists() and table.read_bytes() != fresh.read_bytes():
         names = (table.with_stem(f"{table.stem}-{number}") for number in itertools.count(1))
-        print(f"The earlier table is now {table.rename(next(it for it in names if not it.exists()))}.")
+        print(f"The earlier table is now {table.rename(next(it for it in names if not os.path.lexists(it)))}.")
     fresh.replace(table)
 
 
@@ -55,9 +59,14 @@ class Course:
             )
         if (self.folder / "homework").exists() and not (self.folder / "homework/commands.py").is_file():
             raise Refusal(f"{self.folder / 'homework'} is in the way of the homework's program: rename it")
+        for path in [] if self.students() else filter(os.path.lexists, (self.folder / it for it in RESERVED)):
+            raise Refusal(f"{path} is in the way, because a course has a file of its own with this name: rename it")
+
         self.folder.mkdir(0o700, parents=True, exist_ok=True)
+        make_private(self.folder)
         if not os.path.lexists(config):
             write(config, (original / config.name).read_text("utf-8"))
+        renew(self.folder)
         for part in ("homework", "source"):
             if not os.path.lexists(self.folder / part):
                 unfinished = self.folder / f".{part}.{os.getpid()}"

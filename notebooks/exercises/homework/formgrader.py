@@ -68,6 +68,8 @@ def show_guides() -> None:
 
 
 if __name__ == "__main__":
-    sys.path.append(str(COURSE))
+    # A course with a configuration of its own lacks the package pillars_isolation, so it also gets the installed one.
+    sys.path += [str(COURSE), str(Path(__file__).resolve().parents[1])]
+    sys.argv.append("--MultiKernelManager.kernel_manager_class=pillars_isolation.lab.LabKernel")
     show_guides()
     runpy.run_module("jupyterlab", run_name="__main__", alter_sys=True)

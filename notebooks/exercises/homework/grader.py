@@ -8,7 +8,7 @@ from pathlib import Path
 
 from nbgrader.api import Gradebook
 from nbgrader.apps import NbGraderApp
-from nbgrader.converters import BaseConverter, NbGraderException
+from nbgrader.converters import Autograde, BaseConverter, NbGraderException
 from nbgrader.coursedir import CourseDirectory
 
 from . import Refusal
@@ -57,6 +57,9 @@ class Grader:
     def run(self, step: type[BaseConverter], assignment: str, student: str = "*") -> None:
         course = CourseDirectory(parent=self.app, assignment_id=assignment, student_id=student)
         course.submitted_directory, course.autograded_directory = self.collected, self.autograded
+        # Without the name of a notebook, nbgrader empties the folder, in which the lecturer may have put files.
+        if step is not Autograde:
+            course.notebook_id = assignment
         converter = step(coursedir=course, parent=self.app)
         converter.force, self.log.cause = True, ""
         try:

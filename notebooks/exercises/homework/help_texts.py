@@ -17,8 +17,8 @@ like this:
 
 `pillars homework COMMAND --help` has the details of each command.
 
-The folder of a course. Students may see only their own folders in `handouts`
-and `feedback`.
+The folder of a course, which only your account can open. Give students only
+their own folders in `handouts` and `feedback`.
 
   handouts/STUDENT     the notebooks to solve
   feedback/STUDENT     the points and their reasons, as web pages
@@ -32,7 +32,11 @@ and `feedback`.
   decisions.json       your choices with --count and --ignore
   uploaded.json        the grades that the class lists have shown, and those
                        that Pillars has written
+  made.json            the tables, reports and archives that Pillars has made
   hidden.txt           paths outside the course that submissions must not read
+  visible.txt          paths in your home folder that submissions may read, if
+                       you create this file
+  pillars_isolation    the isolation of submissions, which each command renews
   backups              the course before each upgrade
   solutions            the notebooks that `solve` writes
   homework             the program that draws, solves and marks the tasks;
@@ -40,6 +44,9 @@ and `feedback`.
   source, release      the ordinary assignments, and an empty outline of each
                        set for nbgrader
   nbgrader.log         nbgrader's messages
+
+If a file of your own, or one that you have edited, has the name of a table,
+report or archive that Pillars must write, it is kept as old-1-NAME.
 """
 
 NEW = """\
@@ -71,13 +78,14 @@ Latecomers:
   email differs, `new` enrols nobody and asks you to decide with --same or
   --different. `--same all` accepts every match that has only one candidate.
 
-  A new list also sets the earlier upload.csv aside, because that file was
-  checked against the grades in the earlier list.
+Grades in the list:
+  If a newer list shows that a grade has arrived on the platform, or that you
+  have entered something else there, `new` removes that row from the tables
+  that `grade` has written. `grade --help` has the details.
 
 The seed:
   `new` draws a random seed. To use your own, first write at least 20
-  characters to COURSE/seed.txt. Keep no copy elsewhere on the machine, where a
-  submission could read it.
+  characters to COURSE/seed.txt.
 
 Adding homework to a course from an earlier version:
   Rename the course's nbgrader_config.py, run `new`, and copy your own settings
@@ -110,20 +118,26 @@ Moodle:
 
   An upload changes the time at which a student's grade was last modified. If
   you import grades as a worksheet, download that worksheet after you have
-  uploaded the handouts.
+  uploaded the handouts. If your Moodle is not in English, it may be unable to
+  read its own dates in the worksheet, and then skips every row as outdated. In
+  that case, tick "Allow updating records that have been modified more recently
+  in Moodle than in the spreadsheet" when you import the grades.
 
 Canvas:
   Canvas accepts a file only if its name contains the student's ID and the
   number of a file in that student's submission. It therefore cannot deliver
   handouts to students who have handed in nothing. As a workaround, create an
-  ungraded assignment in which each student hands in any small file with the
-  name homework.ipynb. Download these submissions once, and give the download
-  as FILE each week:
+  assignment that is worth 0 points, in which each student hands in any small
+  file with the name homework.ipynb. Do not display its grade as "Not Graded",
+  because such an assignment accepts no files. Download these submissions once,
+  and give the download as FILE each week:
 
     pillars homework hand-out ~/course hw-queues placeholders.zip
 
-  Upload the archive to the ungraded assignment with "Re-Upload Submissions".
-  Your class list must be Canvas's gradebook.
+  Upload the archive to that assignment with "Re-Upload Submissions". Your
+  class list must be Canvas's gradebook. Each handout arrives as a comment, and
+  Canvas hides comments for as long as it hides the grade. So set the
+  assignment's grade posting policy to "Automatically" before you upload.
 
 JupyterHub on one machine:
   With --hub, the archive is also a small Python program, which needs neither
@@ -176,7 +190,8 @@ Canvas:
   student handed in. The feedback is therefore a notebook instead of a web
   page, and it is inside a zip archive if the student handed in an archive. Do
   not use a group assignment, in which the whole group gets each comment.
-  Anonymous grading is not supported.
+  Anonymous grading is not supported. If the assignment's grade posting policy
+  is "Manually", students see the feedback only after you post the grades.
 
 JupyterHub on one machine:
   Add --hub, and run the archive on the hub as `hand-out --help` describes.
@@ -191,8 +206,8 @@ Blackboard and other platforms:
 GRADE = """\
 The command copies the zip archives, folders and notebooks that you name to
 COURSE/submitted, and then grades everything there that has changed. You can
-also save a notebook there yourself, as STUDENT/SET/SET.ipynb. Keep downloads
-inside the course's folder, because a submission can read most files elsewhere.
+also save a notebook there yourself, as STUDENT/SET/SET.ipynb. No submission can
+read the course, your home folder, or a file that you have given to a command.
 
 Whose submission it is:
   Pillars recognises the student from a file's path, and the set from the
@@ -212,9 +227,13 @@ What needs a look:
   saves the list as needs-a-look.txt. Each file in the list has a short code
   for --count and --ignore. The course remembers your decisions.
 
-  In these cases, upload.csv has no grade for the student:
+  In these cases, no table gets a row for the student:
 
     missing work                       there is nothing to do
+    an unmarked written answer, also   mark it in the Formgrader
+      one in an added cell
+    a grade that has changed since     see "Changing a grade" below
+      it was written
     an excusal, or a grade that        --overwrite SET=STUDENT, if you want
       Pillars did not write              to replace it
     a second notebook, or another      --count CODE or --ignore CODE
@@ -222,11 +241,9 @@ What needs a look:
     a notebook of an unknown student   --count CODE=STUDENT
     a damaged notebook or archive      get it again, or --ignore CODE
 
-  In these cases, upload.csv has the points that were awarded so far:
+  In these cases, the table has the points that were awarded:
 
     another file, such as a PDF        look at it, then --ignore CODE
-    a written answer that is unread    read it in the Formgrader
-      or is in an added cell
     an answer that is unreadable or    change the mark in the Formgrader,
       is in another cell                 if you wish
     a timeout                          --again, if the limit by the clock
@@ -236,8 +253,19 @@ What needs a look:
   submissions and exits with status 1. It ignores Jupyter's checkpoints and
   files such as .DS_Store.
 
-upload.csv, the table for the platform:
-  The file contains only grades that Pillars has computed, and the columns of
+The tables for the platform:
+  Each grade is written once. A run that has new grades writes them to
+  upload.csv, and those of a second set, such as hw-cap, to upload-hw-cap.csv.
+  The tables of earlier runs are kept as upload-1.csv, upload-2.csv and so on.
+  A run without new grades writes no table, and leaves upload.csv in place.
+
+  The command lists the tables, oldest first. Import each of them once, in that
+  order. Suppose that you import Ada's grade and then deduct a point for late
+  work on the platform. When you grade Ben a week later, the new table has only
+  his row, so your deduction stays. Had you not imported Ada's table yet, you
+  would now find it as upload-1.csv.
+
+  A table contains only grades that Pillars has computed, and the columns of
   your class list that identify their students. A student without a grade has
   no row, because Canvas and Moodle erase a grade when they import a blank
   cell. The file is in UTF-8, and has decimal commas if your list uses
@@ -247,40 +275,53 @@ upload.csv, the table for the platform:
   into a new column. To use another column, say so once, as in --column
   'hw-queues=Homework 1'.
 
-  Suppose that you grade two sets at once, and Ben has handed in only hw-cap.
-  His row would have a blank cell, so his grade goes to a second file,
-  upload-hw-cap.csv. upload.csv then has only the students with a new grade in
-  every set. Import each file that the command names.
-
 Grades that are already on the platform:
-  Pillars compares each grade with the student's cell in the class list. It
-  writes the grade if that cell is empty or says "Needs Grading", or if the
-  cell has a grade from an earlier upload.csv that has changed since. If the
-  cell has an excusal, or a grade that Pillars did not write, the student is
-  listed for you instead, with the points and the option that would upload
-  them.
+  Pillars knows the platform only from your class list. If a student's cell has
+  an excusal, or a grade that Pillars did not write, the student gets no row
+  and is listed for you instead, with the points and the option that would
+  upload them. A cell that says "Needs Grading" counts as empty.
 
-  Pillars cannot see what you have entered on the platform since you exported
-  the class list. Nor can it see whether you have imported a file, so it
-  repeats a grade until a class list shows that grade. After you excuse a
-  student or change a grade by hand, export the gradebook again and give it to
-  `new` before you run `grade`.
+  If you excuse or grade a student by hand before you have imported a grade for
+  that student and set, export the gradebook again and give it to `new`. That
+  removes the row from its table. `new` also removes the rows that have
+  arrived, and a table that has no rows left.
+
+Changing a grade:
+  A new mark, a second submission or an upgrade can change a grade that is in a
+  table already. You may have imported that table and entered something else
+  since, so the command lists the change instead of writing it. Export the
+  gradebook, give it to `new`, and repeat `grade`. Each changed grade whose old
+  value is still on the platform then goes into a new table, which you should
+  import right away. A list counts for this only if you give it after the
+  change, and only the first time that you give its file.
+
+  If you know that there is nothing to lose, for example because you have not
+  imported the old grade yet, add --overwrite SET=STUDENT instead.
+
+If an import has failed, or a table is lost:
+  Export the gradebook, give it to `new`, and run `grade` with --repeat SET.
+  This writes every grade of the set that differs from the list, except where
+  the list has an excusal or a grade that Pillars did not write.
 
 Importing into Moodle:
   If your class list is the gradebook's export, use the gradebook's "Import".
-  upload.csv omits the column "Last downloaded from this course", with which
+  The tables omit the column "Last downloaded from this course", with which
   Moodle would refuse a second import.
 
   If your class list is an assignment's grading worksheet, use "Upload grading
   worksheet". The points go under "Grade". A worksheet belongs to one
   assignment, so give each week's worksheet to `new`, and name the set when you
   run `grade`. Moodle skips a student whose grade has changed since the
-  download, so download the worksheet again before a second import.
+  download. To bring the dates in the tables up to date, download the worksheet
+  again and give it to `new`. If Moodle is not in English and still skips the
+  rows, tick "Allow updating records that have been modified more recently in
+  Moodle than in the spreadsheet".
 
 Tables that you must not import:
   grades.csv is nbgrader's table for your own records. It has a row for each
-  student and assignment, with 0 for missing work. An earlier table that
-  differs from the new one is kept as grades-1.csv or upload-1.csv, and so on.
+  student and assignment, with 0 for missing work. An earlier one that differs
+  from the new one is kept as grades-1.csv, and so on. A file upload-N.csv that
+  the command does not list is from an earlier version, and is out of date.
 
   In all tables, a name such as =1+1 gets an apostrophe in front, so that a
   spreadsheet shows it as text. In grades.csv and the Formgrader, angle
@@ -301,37 +342,30 @@ guide in place of the written answer.
 """
 
 UPGRADE = """\
-A course keeps its own copy of the program, so updating Pillars changes neither
-the tasks nor the markers, the code that awards points. `hand-out`, `hand-back`
-and the Formgrader's marking guide work without an upgrade.
+A course keeps its own tasks and markers, the code that awards points, so
+updating Pillars changes neither. They are the folder `sets` and the modules
+execution, grading, limits, marking, notebook, submission and task in
+COURSE/homework. The installed version collects the submissions and writes the
+tables and archives, even without an upgrade.
 
-The command first tries the new markers on all submissions, shows the grades
-that would change, and asks whether to continue. It then copies the course,
+The isolation of submissions does not wait for an upgrade either. Every command
+renews it, and so does this one before anything else, even if it then refuses
+the new markers. It also renews a course that you grade with plain nbgrader.
+Your settings in nbgrader_config.py are kept.
+
+The command then tries the new markers on all submissions, shows the grades
+that would change, and asks whether to continue. If so, it copies the course,
 except for `submitted`, to COURSE/backups/1, replaces COURSE/homework, and runs
 `grade`. Tasks, handouts, settings, manual marks and comments are kept. To go
 back, restore `homework`, `gradebook.db` and `autograded` from the backup.
 
-Your own edits in COURSE/homework remain only in the backup. The command
-refuses a course that has a set of your own, or a set with other parts or
-points.
+Your own edits in COURSE/homework remain only in the backup. A course that has
+a set of your own, or a set with other parts or points, keeps its markers.
 
 Courses from version 0.4.0:
   Such a course has no upload.csv until you upgrade it. After the upgrade, give
   the platform's class list to `new` once more, so that upload.csv gets the
   platform's format.
-
-  The course's nbgrader_config.py does not read hidden.txt, so it cannot hide
-  solvers that were installed from a wheel. In that case Pillars asks you to
-  replace the configuration before it grades. Doing so changes no task or
-  marker.
-
-Courses whose upload.csv has blank cells:
-  The first program that wrote upload.csv left cells blank, and importing them
-  erased grades. A course with that program gets a safe file even without an
-  upgrade, because `grade` uses the installed code to collect the submissions
-  and write upload.csv, and the course's own markers to award points. However,
-  if you have edited the course's collect.py, report.py, senders.py or
-  upload.py, `grade` uses your code and warns you not to import the file.
 """
 
 FORMGRADER = """\

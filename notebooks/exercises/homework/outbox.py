@@ -13,7 +13,7 @@ from pathlib import Path
 import nbformat
 from nbgrader.converters import GenerateFeedback
 
-from . import Refusal, accounts, feedback
+from . import Refusal, accounts, feedback, made
 from .accounts import CANVAS, HUB, MOODLE, Account, Accounts
 from .course import Course
 from .grader import Grader
@@ -21,6 +21,7 @@ from .notebook import UNANSWERED, role_of
 from .report import printable
 from .roster import slug
 from .submission import owner_of
+from .tables import OUTDATED_ROWS
 
 HANDOUTS, FEEDBACK = "handouts", "feedback"
 NO_ACCOUNT = {
@@ -64,19 +65,13 @@ def member(student: str, account: Account, parcel: Parcel) -> tuple[str, bytes]:
     return f"{start}.ipynb", parcel.content
 
 
-def write_archive(path: Path, parcels: dict[str, Parcel], known: Accounts) -> None:
+def write_archive(course: Course, path: Path, parcels: dict[str, Parcel], known: Accounts) -> None:
     members = {student: member(student, known[student], it) for student, it in parcels.items()}
     contents = dict(members.values())
     if logins := {name: known[student].key for student, (name, _) in members.items() if known[student].platform == HUB}:
         contents["__main__.py"] = Path(__file__).with_name("homes.py").read_bytes()
         contents["logins.json"] = json.dumps(logins, indent=1).encode()
-
-    # The archive has the files of the whole class, so only its owner may read it.
-    path.parent.mkdir(exist_ok=True)
-    unfinished = path.with_name(f".{path.name}")
-    unfinished.touch(0o600)
-    unfinished.write_bytes(zipped(contents))
-    unfinished.replace(path)
+    made.put(course, path, zipped(contents))
 
 
 def instructions(platform: str, kind: str, archive: Path) -> list[str]:
@@ -86,6 +81,7 @@ def instructions(platform: str, kind: str, archive: Path) -> list[str]:
         return [
             "In Canvas, open the assignment from which you downloaded the files, and choose Re-Upload Submissions.",
             "Each student gets a comment with a file, which has the name of the file that the student handed in.",
+            "If the assignment's posting policy is manual, students see the comment only after you post the grades.",
             "Do not upload it to a group assignment, where Canvas shows each comment to the whole group.",
         ]
     # An upload counts as a change of the grade, and Moodle skips such rows of an earlier worksheet.
@@ -94,7 +90,8 @@ def instructions(platform: str, kind: str, archive: Path) -> list[str]:
         "The assignment needs the feedback type Feedback files.",
         "If Moodle says No changes, the numbers are those of another assignment: name this one's grading worksheet.",
         "If you import grades as a worksheet, "
-        + ("import upload.csv before this archive." if kind == FEEDBACK else "download it again after this upload."),
+        + ("import its tables before this archive." if kind == FEEDBACK else "download it again after this upload."),
+        *([OUTDATED_ROWS] if kind == HANDOUTS else []),
     ]
 
 
@@ -117,7 +114,7 @@ class Delivery:
             choice = f"choose from {', '.join(assigned)}, or " if assigned else ""
             raise Refusal(f"{self.name!r} has not been assigned: {choice}run `pillars homework assign` first")
         for platform in [HUB] if self.is_for_hub else [MOODLE, CANVAS]:
-            self.archive(platform).unlink(missing_ok=True)
+            made.remove(self.course, self.archive(platform))
 
     def send(self, parcels: dict[str, Parcel], known: Accounts, withheld: dict[str, str]) -> None:
         platforms = [HUB] if self.is_for_hub else sorted({it.platform for it in known.values()})
@@ -127,7 +124,7 @@ class Delivery:
 
         for platform in platforms:
             if own := {it: parcels[it] for it in parcels if it in known and known[it].platform == platform}:
-                write_archive(archive := self.archive(platform), own, known)
+                write_archive(self.course, archive := self.archive(platform), own, known)
                 print(f"{archive} has the {self.kind} of {len(own)} of {len(self.course.students())} students.")
                 print(*instructions(platform, self.kind, archive), sep="\n")
                 print("The archive has the files of all these students, so never post it for the class.")

@@ -20,7 +20,7 @@ class Report:
         self.notes.append((name, student, text))
 
     def hold(self, name: str, student: str, text: str) -> None:
-        self.note(name, student, f"{text} (left out of upload.csv until then)")
+        self.note(name, student, f"{text} (there is no grade to upload until then)")
         self.held.add((name, student))
 
     def fail(self, name: str, student: str, text: str) -> None:

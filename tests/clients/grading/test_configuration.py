@@ -59,29 +59,40 @@ def homework(solvers, *words, **variables):
 
 @WALLED
 def test_a_submission_reads_no_copy_of_installed_solvers(tmp_path):
-    names = ["class.txt", "my downloads/solvers.whl", "uv/archive-v0/a/pillars_homework-1.0.data/a.py", "backup.tar"]
-    public, wheel, cached, backup = files = [tmp_path / name for name in names]
+    names = [
+        "a.txt",
+        "my downloads/solvers.whl",
+        "uv/archive-v0/a/pillars_homework-1.0.data/a.py",
+        "backup.tar",
+        "b.txt",
+    ]
+    _, wheel, cached, backup, class_list = files = [tmp_path / name for name in names]
     for file in files:
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text("Ada")
     course, solvers = Course(tmp_path), installed(tmp_path / "my tools", wheel)
     (course.folder / "hidden.txt").write_text(str(backup))
-    ran = homework(solvers, "new", course.folder, public, UV_CACHE_DIR=str(cached.parents[3]))
+    # The test's folder stands for one that is not hidden as a whole.
+    (course.folder / "visible.txt").write_text(str(tmp_path))
+    ran = homework(solvers, "new", course.folder, class_list, UV_CACHE_DIR=str(cached.parents[3]))
     assert ran.returncode == 0, ran.stderr
 
     paths = json.dumps([*map(str, [*files, solvers / "homework/sets/cap.py", course.folder / "seed.txt"])])
     (read,) = graded(course, [f"{paths}.map(|path| std::fs::read(path).unwrap_or_default().len())"])
-    assert read.outputs[0].data["text/plain"] == "[3, 0, 0, 0, 0, 0]"
+    assert read.outputs[0].data["text/plain"] == "[3, 0, 0, 0, 0, 0, 0]"
 
 
 @WALLED
-def test_an_earlier_course_is_graded_beside_installed_solvers_once_it_can_hide_them(tmp_path):
+def test_an_earlier_course_is_graded_beside_installed_solvers_and_hides_them(tmp_path):
     course, solvers = tmp_path / "course", installed(tmp_path / "tools", tmp_path / "deleted.whl")
     shutil.unpack_archive(ROOT / "tests/release/stored/homework.tar.xz", course)
     shutil.copytree(course / "solutions/ada", course / "submitted/ada")
-    refused = homework(solvers, "grade", course)
-    assert refused.returncode == 1 and "too old to hide" in refused.stderr
+    (course / "visible.txt").write_text(str(tmp_path))
+    notebook = nbformat.read(path := course / "submitted/ada/hw-quorums/hw-quorums.ipynb", 4)
+    notebook.cells.append(new_code_cell(f'std::fs::read("{solvers}/homework/sets/cap.py").is_ok()'))
+    nbformat.write(notebook, path)
 
-    shutil.copy(solvers / "nbgrader_config.py", course)
     ran = homework(solvers, "grade", course)
     assert "ada: 9 of 12" in ran.stdout, ran.stderr
+    read = nbformat.read(course / "autograded/ada/hw-quorums/hw-quorums.ipynb", 4).cells[-1]
+    assert read.outputs[0].data["text/plain"] == "false"

@@ -11,9 +11,11 @@ import unittest
 import nbformat
 import pytest
 from homework_student import cell
+from nbformat.v4 import new_code_cell
 from nbgrader.api import Gradebook
 from programs import ROOT, files_of, passes, pillars
-from test_homework_fairness import homework
+from test_configuration import graded
+from test_homework_fairness import homework, mark
 from test_homework_files import zipped
 from test_nbgrader import WALLED, Course
 
@@ -110,20 +112,60 @@ def test_a_course_whose_program_wrote_blanks_gets_a_safe_upload_and_keeps_its_ma
     before, work = untouched(), (course / f"solutions/2/{name}/{name}.ipynb").read_bytes()
     (tmp_path / "late.zip").write_bytes(zipped({"Participant_7_assignsubmission_file/a.ipynb": work}))
     said = homework("grade", course, name, tmp_path / "late.zip")
-    assert uploaded() == {"1": "9"} and "--overwrite hw-quorums=2" in said and "'10'" in said
+    assert not (course / "upload.csv").exists() and "'EX'" in said and "'10'" in said
 
     # The 9 that the earlier program wrote is ours to replace.
+    mark(course, name, "1", 2)
+    mark(course, name, "2", 0)
     homework("new", course, listing("9.00", "EX", "10.00"))
-    with Gradebook(f"sqlite:///{course}/gradebook.db") as book:
-        book.find_grade("defend", name, name, "1").manual_score = 2
-        book.db.commit()
     homework("grade", course, name, "--overwrite", "hw-quorums=2")
     assert (uploaded(), untouched()) == ({"1": "11", "2": "9"}, before)
 
-    # An edited program runs as it is, and so cannot grade the anonymous submission.
-    with (course / "homework/upload.py").open("a") as edited:
-        edited.write("# The lecturer's own change.\n")
-    assert "do not import this upload.csv" in homework("grade", course, name, status=1)
+
+@WALLED
+@pytest.mark.releases
+def test_a_running_course_with_a_set_of_its_own_is_isolated_and_repeats_no_grade(tmp_path):
+    def earlier(*words):
+        passes(sys.executable, program, *words, PATH=f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}")
+
+    def sets():
+        return {it: it.read_bytes() for it in (course / "homework").rglob("*.*") if it.suffix != ".pyc"}
+
+    name, course, listing = "hw-own", tmp_path / "course", tmp_path / "list.csv"
+    program = files_of("70ca1fa2", tmp_path) / "notebooks/exercises/homework/__main__.py"
+    listing.write_text("Name,ID\nAda,1\nBen,2")
+    course.mkdir()
+    course.chmod(0o755)
+    earlier("new", course, listing)
+    shutil.copy(course / "homework/sets/hw-quorums.md", course / f"homework/sets/{name}.md")
+    with (course / "homework/sets/__init__.py").open("a") as file:
+        file.write(f"class Own(Quorums):\n    name = {name!r}\nSETS[Own.name] = Own\n")
+    with (course / "nbgrader_config.py").open("a") as file:
+        file.write("c.Execute.timeout = 77")
+    earlier("assign", course, name)
+    earlier("grade", course, name, course / "handouts/1")
+    before, settings = sets(), (course / "nbgrader_config.py").read_text()
+
+    said = homework("upgrade", course, "--yes", status=1)
+    assert "is renewed" in said and "your own set" in said and course.stat().st_mode & 0o077 == 0
+    assert (course / "nbgrader_config.py").read_text().startswith(settings + "\n")
+
+    notebook = nbformat.read(course / f"handouts/2/{name}/{name}.ipynb", 4)
+    notebook.cells.append(new_code_cell(f'std::path::Path::new("{listing}").exists()'))
+    nbformat.write(notebook, tmp_path / "ben.ipynb")
+    assert "is renewed" not in homework("grade", course, tmp_path / "ben.ipynb")
+    read = nbformat.read(course / f"autograded/2/{name}/{name}.ipynb", 4).cells[-1]
+    assert read.outputs[0].data["text/plain"] == "false" and sets() == before
+    assert (course / "upload.csv").read_text("utf-8-sig").splitlines()[1:] == ["Ben,2,0"]
+
+
+@WALLED
+@pytest.mark.releases
+def test_a_course_for_plain_nbgrader_gets_the_isolation_with_one_command(tmp_path):
+    course = Course(tmp_path, files_of("70ca1fa2", tmp_path) / "notebooks/exercises")
+    assert "is renewed" in homework("upgrade", course.folder)
+    (read,) = graded(course, [f'std::path::Path::new("{tmp_path}/all.tar").exists()'])
+    assert read.outputs[0].data["text/plain"] == "false"
 
 
 @pytest.mark.older

@@ -12,6 +12,7 @@ import pytest
 from homework_student import cell
 from jupyter_client.manager import run_kernel
 from nbformat.v4 import new_code_cell, new_markdown_cell
+from nbgrader.api import Gradebook
 from test_homework_files import zipped
 from test_homework_lists import CANVAS
 from test_homework_round import WALLS
@@ -114,6 +115,14 @@ def homework(*words: str | Path, status: int = 0) -> str:
     return ran.stdout + ran.stderr
 
 
+def mark(course: Path, name: str, student: str, points: float) -> None:
+    """Marks the written answer, as the Formgrader does."""
+    with Gradebook(f"sqlite:///{course}/gradebook.db") as book:
+        grade = book.find_grade("defend", name, name, student)
+        grade.manual_score, grade.needs_manual_grade = points, False
+        book.db.commit()
+
+
 def solved(course: Course, student: str, name: str):
     task = course.task(student, name)
     return render(task, student, task.solution())
@@ -147,12 +156,12 @@ def test_three_commands_lead_from_a_platforms_files_to_its_grades(tmp_path, kern
     (tmp_path / "all.zip").write_bytes(zipped(with_slips(course)))
     said = homework("grade", course.folder, "--column", "hw-queues=Week 1", tmp_path / "all.zip")
 
-    both, rest = (
-        list(csv.DictReader((course.folder / it).read_text("utf-8-sig").splitlines()))
-        for it in ("upload.csv", "upload-hw-queues.csv")
-    )
-    assert [(it["ID"], it["Week 1 (71)"], it["hw-cap"]) for it in both] == [("", "", "12"), ("31", "7.5", "9")], said
-    assert [(it["ID"], it["Week 1 (71)"]) for it in rest] == [("32", "6")]
+    def uploaded(file: str, heading: str) -> list[tuple[str, str]]:
+        rows = csv.DictReader((course.folder / file).read_text("utf-8-sig").splitlines())
+        return [(it["ID"], it[heading]) for it in rows]
+
+    assert not (course.folder / "upload.csv").exists(), said
+    assert "hw-queues: held back from the tables: mark the written answers of 31, 32 " in said
     for told in ("decimal comma", "added prose", "processor time", "by the clock", "33: missing", "made for `31`"):
         assert told in said.partition("Needs a look:")[2]
     assert "31: 7.5 of 12 points, and an answer to read" in said
@@ -161,6 +170,22 @@ def test_three_commands_lead_from_a_platforms_files_to_its_grades(tmp_path, kern
     graded = course.notebook("autograded", "32", "hw-queues")
     before = graded.stat().st_mtime_ns
     assert (homework("grade", course.folder, tmp_path / "all.zip"), graded.stat().st_mtime_ns) == (said, before)
+
+    # A timeout holds no row back, and neither does another student's unmarked answer.
+    mark(course.folder, "hw-queues", "32", 1)
+    mark(course.folder, "hw-cap", "31", 2)
+    assert "mark the written answers of 31 " in homework("grade", course.folder)
+    assert uploaded("upload.csv", "Week 1 (71)") == [("32", "7")]
+    assert uploaded("upload-hw-cap.csv", "hw-cap") == [("", "12"), ("31", "11")]
+
+    # The lecturer imports both, corrects a mark, and exports the gradebook.
+    mark(course.folder, "hw-queues", "31", 0)
+    mark(course.folder, "hw-queues", "32", 3)
+    (tmp_path / "list.csv").write_text(CANVAS.replace("m_kim,A,,", "m_kim,A,7.00,"), "utf-8")
+    homework("new", course.folder, tmp_path / "list.csv")
+    homework("grade", course.folder)
+    assert uploaded("upload.csv", "Week 1 (71)") == [("31", "7.5"), ("32", "9")]
+    assert [it.name for it in course.folder.glob("upload-*")] == ["upload-2.csv"]
 
     # As the student runs it, with the unused lines deleted.
     cap = nbformat.reads(with_slips(course)["royzoe_31_2_b.ipynb"].decode(), 4)

@@ -14,6 +14,7 @@ from pathlib import Path
 from urllib.request import Request, urlopen
 
 import nbformat
+import psutil
 import pytest
 from homework_student import cell
 from nbgrader.api import Gradebook
@@ -56,6 +57,15 @@ def formgrader(course: Path) -> Iterator[str]:
             server.communicate()
 
 
+def check_kernel(address: str) -> None:
+    """A kernel that the lecturer starts beside the Formgrader listens on no port."""
+    start = Request(address.replace("/formgrader/", "/").format("api/kernels"), b'{"name": "pillars"}')
+    kernel = json.load(urlopen(start))["id"]
+    (server,) = (it for it in psutil.Process().children() if "formgrader.py" in " ".join(it.cmdline()))
+    (words,) = (it.cmdline() for it in server.children() if "--connection-file" in it.cmdline())
+    assert kernel and json.loads(Path(words[-1]).read_text())["transport"] == "ipc"
+
+
 def check_guide(course: Path, student: str) -> None:
     """The marking page has the guide for this student's data. Afterwards, only the solutions and their template do."""
     with Gradebook(f"sqlite:///{course}/gradebook.db") as book:
@@ -65,6 +75,7 @@ def check_guide(course: Path, student: str) -> None:
         page = urlopen(address.format(f"submissions/{submission}/")).read().decode()
         button = Request(address.format(f"api/assignment/{NAME}/generate_feedback"), method="POST")
         assert json.load(urlopen(button))["success"]
+        check_kernel(address)
 
     guide = cell(nbformat.read(course / f"solutions/{student}/{NAME}/{NAME}.ipynb", 4), "defend").source
     own = re.findall(r"\$W = 3\$\. (.+)", guide)[0]
@@ -138,7 +149,7 @@ def test_feedback_goes_back_through_canvas_as_a_notebook(tmp_path):
 @pytest.mark.older
 def test_a_course_of_the_first_version_goes_out_through_moodle_without_an_upgrade(tmp_path):
     def program() -> dict[Path, bytes]:
-        return {it: it.read_bytes() for it in [*course.glob("homework/**/*.py"), course / "nbgrader_config.py"]}
+        return {it: it.read_bytes() for it in course.glob("homework/**/*.py")}
 
     course, participants = tmp_path / "course", {8: "ada", 7: "bob"}
     shutil.unpack_archive(ROOT / "tests/release/stored/homework.tar.xz", course)

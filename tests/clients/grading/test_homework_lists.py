@@ -1,5 +1,6 @@
 """The platforms' class lists: who is in them, who returns, and how the grades go back."""
 
+import itertools
 import json
 from pathlib import Path
 
@@ -11,7 +12,7 @@ from homework import Refusal, roster
 from homework.course import Course
 from homework.report import Report
 from homework.sheet import Sheet
-from homework.upload import take_list, write_upload
+from homework.upload import Points, Requests, take_list, write_upload
 
 pytestmark = pytest.mark.run
 
@@ -28,12 +29,22 @@ Kim,Min,m_kim,,
 Kim,Min,mkim2,,Needs Grading
 Doe_PreviewUser,Jo,jdoe_previewuser,,
 """
+CLOCK = itertools.count(2)
 
 
-def enrol(folder: Path, text: str, answers: dict[str, str] | None = None, encoding: str = "utf-8") -> Course:
+def enrol(
+    folder: Path,
+    text: str,
+    answers: dict[str, str] | None = None,
+    encoding: str = "utf-8",
+    points: Points | None = None,
+    saved: int = 0,
+) -> Course:
     (folder / "list").write_text(text, encoding)
     course, table = Course(folder), roster.read_table(folder / "list")
-    take_list(course, table, course.enrol([it for _, it in table.students], answers))
+    take_list(
+        course, table, course.enrol([it for _, it in table.students], answers), points or {}, saved or next(CLOCK)
+    )
     return course
 
 
@@ -48,7 +59,9 @@ def choose(course: Course, title: str) -> None:
 
 
 def uploaded(course: Course, points: dict[str, float], report: Report | None = None) -> list[str]:
-    write_upload(course, {"hw-cap": 12}, {("hw-cap", name): it for name, it in points.items()}, report or Report())
+    write_upload(
+        course, {"hw-cap": 12}, {("hw-cap", name): it for name, it in points.items()}, report or Report(), Requests()
+    )
     return (course.folder / "upload.csv").read_text("utf-8-sig").splitlines()
 
 

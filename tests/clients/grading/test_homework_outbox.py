@@ -229,6 +229,8 @@ def test_a_hub_gives_students_their_own_files_and_replaces_nothing(tmp_path, hub
 def test_newer_feedback_on_a_hub_gets_a_number(tmp_path, hub):
     for page in (b"early", b"final", b"final"):
         known = {"1": accounts.Account(accounts.HUB, "ada")}
-        outbox.write_archive(tmp_path / f"{page.decode()}.zip", {"1": outbox.Parcel("a.html", page)}, known)
+        outbox.write_archive(
+            Course(tmp_path), tmp_path / f"{page.decode()}.zip", {"1": outbox.Parcel("a.html", page)}, known
+        )
         assert status_of(tmp_path / f"{page.decode()}.zip") == 0
     assert {it.name: it.read_text() for it in hub.glob("ada/homework/*")} == {"a.html": "early", "a-2.html": "final"}
