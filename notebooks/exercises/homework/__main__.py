@@ -180,7 +180,7 @@ def main() -> None:
     # nbgrader calls alembic by its name.
     os.environ["PATH"] = os.pathsep.join([str(Path(sys.executable).parent), *os.get_exec_path()])
 
-    from pillars_isolation.renewal import renew
+    from pillars_isolation.renewal import is_ours, renew
 
     # These come first, so that the files are hidden even if the command refuses them.
     given = [*given_paths(asked), *hidden.of_arguments(folder, vars(asked).get("words", []))]
@@ -200,6 +200,10 @@ def main() -> None:
             commands.new(folder, asked.list, asked.encoding, same | dict.fromkeys(asked.different, ""))
             hidden.record(folder, given)
         elif asked.command == "upgrade" and not has_homework:
+            if not is_ours(folder):
+                raise Refusal(
+                    f"the nbgrader_config.py of {folder} is not from Pillars, so it has no isolation to renew"
+                )
             print(f"{folder} has this version's isolation, and no individual homework to upgrade.")
         elif asked.command == "upgrade":
             from homework.upgrade import upgrade

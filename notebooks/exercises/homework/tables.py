@@ -65,10 +65,8 @@ def publish(course: Course, ledger: Ledger, sheet: Sheet) -> None:
 
         # A list without the set's column, such as another week's worksheet, has the wrong rows for this table.
         if not table.file or sheet.candidates(table.name):
-            names, used = (
-                (UPLOAD, f"upload-{table.name}.csv", numbered(table.number)),
-                {it.file for it in ledger.tables},
-            )
+            names = UPLOAD, f"upload-{table.name}.csv", numbered(table.number)
+            used = {it.file for it in ledger.tables}
             table.file = table.file or next(it for it in names if it not in used)
             made.put(course, course.folder / table.file, text_of(course, table, sheet).encode("utf-8-sig"))
     ledger.save(course)

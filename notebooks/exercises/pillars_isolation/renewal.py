@@ -10,6 +10,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 PACKAGE = Path(__file__).resolve().parent
+CONFIG = "nbgrader_config.py"
 # Every earlier configuration looks this name up when it starts a kernel. The lecturer's own lines stay in force.
 ADDITION = """
 
@@ -37,15 +38,18 @@ def make_private(course: Path) -> None:
         )
 
 
+def is_ours(course: Path) -> bool:
+    """Whether the course's configuration comes from some version of Pillars."""
+    return b"WalledKernel" in (course / CONFIG).read_bytes()
+
+
 def renew(course: Path) -> None:
     make_private(course)
-    config = course / "nbgrader_config.py"
-    text = config.read_bytes()
-    if b"WalledKernel" not in text:
-        return  # the configuration is not ours
+    if not is_ours(course):
+        return
 
-    is_replaced = copy_package(course)
-    if is_earlier := PACKAGE.name.encode() not in text:
+    config, is_replaced = course / CONFIG, copy_package(course)
+    if is_earlier := PACKAGE.name.encode() not in config.read_bytes():
         with config.open("a", encoding="utf-8") as file:
             file.write(ADDITION)
     if is_earlier or is_replaced:
