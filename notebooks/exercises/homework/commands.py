@@ -43,6 +43,7 @@ def points_in(book: Gradebook) -> Points:
 
 def new(folder: Path, class_list: Path, encoding: str | None, answers: dict[str, str] | None = None) -> None:
     course, table = Course(folder), roster.read_table(class_list, encoding)
+    saved = class_list.stat().st_mtime_ns
     course.create()
     before = course.people()
     folders = course.enrol([it for _, it in table.students], answers)
@@ -50,7 +51,7 @@ def new(folder: Path, class_list: Path, encoding: str | None, answers: dict[str,
     students = course.people()
     absent = [it for it in students if it not in folders.values()]
     with Grader(folder).book() as book:
-        take_list(course, table, folders, points_in(book), class_list.stat().st_mtime_ns)
+        take_list(course, table, folders, points_in(book), saved)
         for name, (*_, student) in students.items():
             if name in absent:
                 print(f"{name}: not in this list, but stays in the course")
