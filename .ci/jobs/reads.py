@@ -56,7 +56,7 @@ READS: dict[str, Reads] = {
         [f"test_homework{it}" for it in ("", "_class", "_fairness", "_files", "_lists", "_round", "_upload")], GRADING
     ),
     **dict.fromkeys(["test_labs", "test_nbgrader", "test_project"], (*GRADING, "docs/coursework.md")),
-    "test_homework_outbox": GRADING,
+    **dict.fromkeys(["test_homework_outbox", "test_isolation"], GRADING),
     "test_homework_feedback": (*GRADING, "tests/release/stored/*"),
     "test_configuration": (*GRADING, "notebooks/01-*", "tests/release/stored/*"),
     "test_earlier_course": (*GRADING, "CHANGELOG.md", "tests/release/stored/*"),

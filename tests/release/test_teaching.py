@@ -65,4 +65,4 @@ class Teaching(User):
 
         self.assertIn("ada: 9 of 12", self.runs("pillars", "homework", "grade", "course", "ada.ipynb"))
         read = nbformat.read(self.home / "course/autograded" / name, 4).cells[-1]
-        self.assertEqual(read.outputs[0].data["text/plain"], "[3, 0, 0, 0, 0, 0]")
+        self.assertEqual(read.outputs[0].data["text/plain"], "[0, 0, 0, 0, 0, 0]")

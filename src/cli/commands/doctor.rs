@@ -58,6 +58,7 @@ type Check = fn() -> Finding;
 
 impl Doctor {
     pub fn run(self) -> Result<ExitCode> {
+        // The isolation of the grader reads the first line, to learn where the sources are.
         let checks: [(&str, Check); 13] = [
             ("sources", sources),
             ("compiler", compiler),
