@@ -49,7 +49,10 @@ def course(tmp_path, monkeypatch):
     cell = nbformat.v4.new_code_cell(WAIT, execution_count=1)
     nbformat.write(nbformat.v4.new_notebook(cells=[cell], metadata={"kernelspec": kernel}), "notebooks/a.ipynb")
     shutil.copy(ROOT / "src/cli/commands/course/publish.py", long)
-    return long / "notebooks"
+    yield long / "notebooks"
+
+    # After a failure, a cell may still be waiting.
+    (long / "notebooks/go").touch()
 
 
 @contextlib.contextmanager
