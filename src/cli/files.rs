@@ -44,6 +44,13 @@ fn beside(target: &Path) -> PathBuf {
     target.with_file_name(format!(".{name}.{}.new", std::process::id()))
 }
 
+/// A name such as `a.ran.ipynb` or `a.ran-2.ipynb` for another version of the notebook `a.ipynb`, which no file has yet.
+pub fn unused_name(notebook: &Path, word: &str) -> PathBuf {
+    let words = [word.to_owned()].into_iter().chain((2..).map(|number| format!("{word}-{number}")));
+    let mut names = words.map(|word| notebook.with_extension(format!("{word}.ipynb")));
+    names.find(|name| name.symlink_metadata().is_err()).unwrap_or_default()
+}
+
 /// Advice on how to correct a file system error, to append to a message; empty if there is none.
 pub fn hint(error: &io::Error) -> &'static str {
     match error.kind() {

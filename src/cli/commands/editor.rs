@@ -62,9 +62,7 @@ pub fn set_up(folder: &Path, name: &str) -> Result<()> {
 
 fn dependency(root: &Path) -> String {
     let library = json!(root.join("src/library/pillars").to_string_lossy());
-    format!(
-        "pillars = {{ package = \"pillars-course\", path = {library}, default-features = false }}"
-    )
+    format!("pillars = {{ package = \"pillars-course\", path = {library} }}")
 }
 
 /// The files of an earlier manifest, which lists them as members or as test targets.

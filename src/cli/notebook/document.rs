@@ -13,7 +13,7 @@ use pillars_prebuild::Environment;
 use serde_json::ser::{Formatter, PrettyFormatter, Serializer};
 use serde_json::{Value, json};
 
-use crate::files::{hint, write_whole};
+use crate::files::{hint, unused_name, write_whole};
 
 /// The field of a notebook's metadata that names its [`Environment`].
 pub const ENVIRONMENT: &str = "pillars";
@@ -138,9 +138,7 @@ impl Document {
         let is_same = || fs::canonicalize(path).ok() == fs::canonicalize(&self.path).ok();
         let is_other = |text: String| text != self.text && is_same();
         if fs::read_to_string(path).is_ok_and(is_other) {
-            let names = (2..).map(|number| path.with_extension(format!("ran-{number}.ipynb")));
-            let mut names = [path.with_extension("ran.ipynb")].into_iter().chain(names);
-            let beside = names.find(|name| name.symlink_metadata().is_err()).unwrap_or_default();
+            let beside = unused_name(path, "ran");
             told!(
                 "{}: not overwritten, because the file was changed during the run; the executed notebook is in {}",
                 path.display(),
