@@ -144,7 +144,7 @@ class SavedMoves(OneKernel):
             ran = subprocess.run(command, capture_output=True, text=True, check=False)
             assert ran.returncode == 0, ran.stderr
 
-            public = PublicNotebook(path, self.fail).content().decode()
+            public = PublicNotebook(path).content().decode()
             assert [cell.outputs for cell in nbformat.reads(public, 4).cells] == unplayed
             assert "pillars_state" not in public
 
