@@ -33,6 +33,11 @@ pub struct Flow {
 impl Flow {
     /// The flow of the statement `node`.
     pub fn of(node: &SyntaxNode) -> Self {
+        Self::of_tokens(node, &|_| true)
+    }
+
+    /// The same, in which only the tokens that count are reads and calls.
+    pub(crate) fn of_tokens(node: &SyntaxNode, counts: &dyn Fn(&SyntaxToken) -> bool) -> Self {
         let all = node.descendants_with_tokens().filter_map(NodeOrToken::into_token);
         let all: Vec<SyntaxToken> = all.filter(|token| !token.kind().is_trivia()).collect();
         let text = |at: Option<usize>| at.and_then(|at| all.get(at)).map_or("", |it| it.text());
@@ -46,7 +51,7 @@ impl Flow {
             is_closure: matches!(value, Some(ast::Expr::ClosureExpr(_))),
             ..Self::default()
         };
-        for (at, token) in all.iter().enumerate() {
+        for (at, token) in all.iter().enumerate().filter(|(_, token)| counts(token)) {
             let before = |by: usize| text(at.checked_sub(by));
             let after = |by: usize| text(Some(at + by));
             let is_outer = |name: &String| {

@@ -27,6 +27,7 @@ pub fn edits(body: &ast::StmtList) -> Edits {
         tick(&node, &mut edits);
         say_own(&node, &containers, &mut edits);
         exhaust(&node, &mut edits);
+        super::provenance::announce(&node, &mut edits);
     }
     for statement in body.syntax().children() {
         if let Some(item) = ast::Item::cast(statement.clone()) {
@@ -182,7 +183,7 @@ fn function_body(node: &SyntaxNode) -> Option<ast::BlockExpr> {
 }
 
 /// Whether this node may be evaluated at compile time, where a tick cannot be called.
-fn is_evaluated_by_compiler(node: &SyntaxNode) -> bool {
+pub fn is_evaluated_by_compiler(node: &SyntaxNode) -> bool {
     node.ancestors().any(|node| match node.kind() {
         SyntaxKind::CONST
         | SyntaxKind::STATIC

@@ -39,6 +39,7 @@ pub fn join(statements: &mut Vec<Statement>, count: usize, piece: Piece) {
         all.uses.extend(part.uses);
         all.assigns.extend(part.assigns);
         all.flow.extend(part.flow);
+        all.provenance.extend(part.provenance);
         all.is_pure &= part.is_pure;
         all.has_static |= part.has_static;
         all

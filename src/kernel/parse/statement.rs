@@ -3,6 +3,7 @@
 use super::bindings::{Binding, bound};
 use super::captures::captured;
 use super::flow::Flow;
+use super::provenance::Provenance;
 use super::source::{Piece, words};
 use ra_ap_syntax::ast::{self, AstNode, HasAttrs};
 use ra_ap_syntax::{NodeOrToken, SyntaxKind, SyntaxNode, SyntaxToken};
@@ -27,6 +28,8 @@ pub struct Statement {
     pub has_static: bool,
     /// What it reads.
     pub flow: Flow,
+    /// The variables from which, and to which, it may pass a simulation's warning.
+    pub provenance: Provenance,
 }
 
 /// The forms of statements that the engine tells apart.
@@ -147,7 +150,17 @@ impl Statement {
         let effects = [SyntaxKind::UNSAFE_KW, SyntaxKind::AWAIT_KW, SyntaxKind::QUESTION];
         let is_pure = calls.iter().all(is_known) && !effects.into_iter().any(has);
         let (has_static, flow) = (has(SyntaxKind::STATIC_KW), Flow::of(node));
-        Self { piece, binds, uses, assigns, form, is_pure, has_static, flow }
+        Self {
+            piece,
+            binds,
+            uses,
+            assigns,
+            form,
+            is_pure,
+            has_static,
+            flow,
+            provenance: Provenance::of(node),
+        }
     }
 }
 

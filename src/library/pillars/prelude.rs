@@ -82,6 +82,7 @@ pub use crate::tools::consistency::{
     RegisterCall, RegisterHistory, RegisterReply, RegisterSpec, Sequential, SessionReport, SetCall,
     SetReply, SetSpec, Specification, StaleRead, Verdict, Violation,
 };
+pub use crate::tools::doubt::with_doubts;
 pub use crate::tools::fuzz::{
     Consistency, FaultKind, Fuzzer, Liveness, Nemesis, check_replica, fuzz, shrink,
 };

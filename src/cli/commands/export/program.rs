@@ -168,6 +168,16 @@ fn main<'a>(
             format!("/{}", home.display())
         );
     }
+    let is_claim = |name: &String| ["arithmetic", "claim", "exercise"].contains(&name.as_str());
+    let is_own = |name: &String| {
+        epochs.iter().flat_map(|it| &it.state).any(|it| it.names().any(|own| own == name))
+    };
+    if texts()
+        .any(|text| code::mentions(text).free.iter().any(|name| is_claim(name) && !is_own(name)))
+    {
+        start += "// Only the kernel can tell which claims rest on a simulation with a warning.\n\
+                  pillars::tools::doubt::provenance::accept_all();\n";
+    }
     let runtime = manifest.runtime().map(|runtime| format!("{runtime}.unwrap()"));
     let (returns, end) =
         if tries { ("-> Result<(), support::Failure> ", "Ok(())\n") } else { ("", "") };

@@ -347,7 +347,13 @@ impl<'a> Writer<'a> {
                 }
                 Some(it) => self
                     .line_for(role, &format!("{} = {};", it.declaration(), self.value(it, "take"))),
-                None => self.chunks(role, &steps[*step].chunks),
+                None => {
+                    let Step { statement, chunks, is_hint } = &steps[*step];
+                    if !is_check && !is_hint && !self.as_written {
+                        self.line(&statement.provenance.announcement(steps[*step].names()));
+                    }
+                    self.chunks(role, chunks);
+                }
             }
             for id in binds {
                 let (name, plain) = (&id.name, plain(&id.name));

@@ -1,8 +1,12 @@
 //! Warnings: reasons why a result may be wrong, although its interval does not show it.
 //!
 //! The code that computes a result *raises* its warnings. A cell shows them when it ends, one for each
-//! cause. Any other program writes them to standard error.
+//! cause. Any other program writes them to standard error. A claim fails if it rests on a result with a warning.
 
+#[doc(hidden)]
+pub mod provenance;
+
+use provenance::Scope;
 use std::cell::RefCell;
 use std::fmt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -21,7 +25,7 @@ pub enum Cause {
     HeavyTail,
     /// The runs cover a part of a cycle.
     PartOfCycle,
-    /// Requests have timed out, and are left out.
+    /// Requests have got no response, and are left out.
     TimedOut,
     /// Clients have sent no requests while they waited: coordinated omission.
     NeverSent,
@@ -66,8 +70,8 @@ impl Cause {
 /// | too few observations | fewer than ten lie beyond a percentile, or their share has a standard error above 30 %; requests are too rare to show when an outage begins and ends | every percentile; `longest_outage` |
 /// | infinite variance | a mean wait rests on the second moment of the service time, whose estimate has an infinite variance or a standard error above 10 % | the queues above; the first moment in `Fanout` and in limited queues |
 /// | part of a cycle | the customers of a run are not a multiple of those of an `Arrivals::schedule` | `Queue`, `Balancer` |
-/// | requests timed out | any request got no response, or for a percentile, more than a twentieth of the share that lies beyond it | `mean_latency`, `latency_quantile` |
-/// | requests never sent | clients wait for each response, and so send fewer requests during a fault or a timeout (*coordinated omission*) | `share`, the measures of latency, `over_time` |
+/// | failed requests left out | a request was refused or got no response | `mean_latency`, `latencies` |
+/// | requests never sent | clients wait for each response, and so send fewer requests while a fault slows the responses (*coordinated omission*); a run ends early at a violated property | the measures of latency, `over_time` |
 /// | nothing answered | most runs have no response, or no final read has one | `Scenario`, `Recorder` |
 /// | nodes still changing | the final reads disagree, but a node's memory changed in the second half of the time to settle, or an earlier message or timer was still pending. The memory of a `Replica` cannot be seen, so any message that it receives counts as a change. For `visibility`: some update was not visible at every node by the end | `converged`, `lost`, `visibility` |
 /// | runs disagree | in the last quarter of the period, the answered shares of two runs differ by more than half | `over_time`, the measures of a `Scenario` |
@@ -80,9 +84,11 @@ impl Cause {
 /// numbers that you give it.
 ///
 /// A cell shows each cause once, and any other program writes its warnings to standard error. Results and
-/// sweeps keep their `doubts()` for their tables and charts, but a bare `Estimate` does not. Under a
-/// slider, a warning appears only at the positions that it concerns. To take a warning out of the output,
-/// use [`with_doubts`].
+/// sweeps keep their `doubts()` for their tables and charts. Under a slider, a warning appears only at the
+/// positions that it concerns.
+///
+/// A `claim` fails, and an `exercise` stays unsolved, if it rests on a result with a warning. To accept such
+/// a result on purpose, use [`with_doubts`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Doubt {
@@ -105,6 +111,13 @@ impl Doubt {
 
     /// Passes the warning to the innermost [`with_doubts`], or else to the reader.
     pub fn raise(&self) {
+        provenance::rest_on(self);
+        self.report();
+    }
+
+    /// The same, without making the running statement rest on it.
+    #[doc(hidden)]
+    pub fn report(&self) {
         if GATHERED.with_borrow_mut(|all| all.as_mut().map(|all| self.join(all))).is_some() {
             return;
         }
@@ -136,7 +149,9 @@ thread_local! {
 }
 
 /// Returns the result of `compute` together with its warnings, one for each cause. The cell does not
-/// show these warnings, so use it where your own text or code deals with them.
+/// show these warnings, and no claim fails because of them, so use it where your own text or code deals with them.
+///
+/// It also accepts a result that was computed earlier, as in `with_doubts(|| claim("..", wait.mean > 9.0))`.
 ///
 /// ```
 /// # use pillars_core::{doubt::with_doubts, sim::replicate_until};
@@ -144,8 +159,20 @@ thread_local! {
 /// assert!(mean.half_width > 1.0 && doubts.len() == 1);
 /// ```
 pub fn with_doubts<T>(compute: impl FnOnce() -> T) -> (T, Vec<Doubt>) {
+    gathered_in(Scope::Accepting, compute)
+}
+
+/// The same for a sweep or a slider, which reports the warnings itself. They still make a claim in `compute` fail.
+#[doc(hidden)]
+pub fn gathered<T>(compute: impl FnOnce() -> T) -> (T, Vec<Doubt>) {
+    gathered_in(Scope::Gathering, compute)
+}
+
+fn gathered_in<T>(scope: Scope, compute: impl FnOnce() -> T) -> (T, Vec<Doubt>) {
     let gathering = Gathering::begin();
+    let frame = provenance::enter(scope, "");
     let result = compute();
+    drop(frame);
     (result, gathering.end())
 }
 
@@ -193,6 +220,7 @@ fn raised() -> MutexGuard<'static, Raised> {
 #[doc(hidden)]
 pub fn begin_cell() {
     raised().is_in_cell = true;
+    provenance::begin_cell();
 }
 
 /// Takes note of the warnings that an output with this text shows.

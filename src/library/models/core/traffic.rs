@@ -1,5 +1,9 @@
 //! What has become of the requests of one run, whether of a queue, a simulated cluster or a real store.
 
+mod unsent;
+
+pub use unsent::{Requests, held_up, latencies, latency_quantile, share};
+
 use crate::sim::Distribution;
 use std::ops::Range;
 
@@ -17,6 +21,7 @@ pub enum Fate {
 pub struct Attempt {
     /// An index into [`Traffic::calls`].
     pub call: usize,
+    pub client: usize,
     /// The node that got this attempt, and the time.
     pub node: usize,
     pub sent: f64,

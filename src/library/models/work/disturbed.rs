@@ -80,6 +80,7 @@ impl Queue {
 fn arrival(sent: f64) -> Attempt {
     Attempt {
         call: 0,
+        client: 0,
         node: 0,
         sent,
         first_node: 0,

@@ -24,21 +24,23 @@ impl Chart {
     }
 
     /// Adds the cumulative distribution of the values: for each value the share, from 0 to 1, of
-    /// all values that are not larger. Percentiles can be read from it.
+    /// all values that are not larger. Percentiles can be read from it. If some values are infinite,
+    /// the curve stays below 1.
     ///
     /// # Panics
-    /// If a value is not finite.
+    /// If a value is not a number.
     #[track_caller]
     pub fn distribution(mut self, name: &str, values: &[f64]) -> Self {
         let mut sorted = values.to_vec();
         sorted.sort_by(f64::total_cmp);
         let count = sorted.len();
+        let finite = count - sorted.iter().filter(|it| **it == f64::INFINITY).count();
         // Downsample a large data set to about `STEPS` points. The largest values are all kept, so the tail stays
         // exact.
         let every = (count / STEPS).max(1);
-        let is_kept = |at: &usize| at.is_multiple_of(every) || *at + STEPS / 4 >= count;
+        let is_kept = |at: &usize| at.is_multiple_of(every) || *at + STEPS / 4 >= finite;
         let mut points: Vec<Point> = vec![];
-        for at in (0..count).filter(is_kept) {
+        for at in (0..count).filter(is_kept).filter(|at| sorted[*at] != f64::INFINITY) {
             let (x, share) = (sorted[at], (at + 1) as f64 / count as f64);
             let before = at as f64 / count as f64;
             points.push(Point { x, y: before, bar: 0.0 });

@@ -14,6 +14,7 @@ pub(crate) mod files;
 pub(crate) mod freshness;
 mod heat;
 mod histogram;
+mod infinite;
 mod label;
 mod lanes;
 mod legend;
@@ -104,6 +105,8 @@ pub struct Chart {
     doubts: Vec<Doubt>,
     /// The sentence that stands for all gaps in its lines, if they have one cause.
     why_gaps: Option<&'static str>,
+    /// The same for its infinite values.
+    why_infinite: Option<&'static str>,
 }
 
 /// The largest number of series in a chart.
@@ -152,6 +155,8 @@ struct Series {
     sample: Option<Sample>,
     /// Where a line has no value: the index of the next point, and the missing x.
     gaps: Vec<(usize, f64)>,
+    /// The x of each gap whose value is infinite.
+    infinite: Vec<f64>,
     /// The indexes of its colour and its pattern, if they do not follow from its place.
     look: Option<(usize, usize)>,
     /// Whether each point is unreliable. The list is empty unless some were marked.
@@ -234,6 +239,7 @@ impl Chart {
             has_headroom: false,
             doubts: vec![],
             why_gaps: None,
+            why_infinite: None,
         }
     }
 
@@ -299,17 +305,18 @@ impl Chart {
     #[track_caller]
     pub fn line(self, name: &str, xs: &[f64], ys: &[f64]) -> Self {
         same_length("Chart::line", name, xs.len(), ys.len());
-        let (mut points, mut gaps) = (vec![], vec![]);
+        let (mut points, mut gaps, mut infinite) = (vec![], vec![], vec![]);
         for (&x, &y) in xs.iter().zip(ys) {
             if x.is_finite() && !y.is_finite() {
                 gaps.push((points.len(), x));
+                infinite.extend((y == f64::INFINITY).then_some(x));
             } else {
                 points.push(Point { x, y, bar: 0.0 });
             }
         }
         let at = self.series.len();
         let mut chart = self.with(Kind::Line, name, points);
-        chart.series[at].gaps = gaps;
+        (chart.series[at].gaps, chart.series[at].infinite) = (gaps, infinite);
         chart
     }
 
@@ -335,15 +342,15 @@ impl Chart {
     }
 
     /// Adds dots with error bars: the mean and the 95 % confidence interval of each estimate.
-    /// Choose it for simulation results.
+    /// Choose it for simulation results. An infinite mean, such as a percentile of the latency of a
+    /// store that fails, is drawn as an arrow at the top.
     ///
     /// # Panics
-    /// If `xs` and `estimates` differ in length, or a value is not finite.
+    /// If `xs` and `estimates` differ in length, or a value is not a number.
     #[track_caller]
     pub fn dots(self, name: &str, xs: &[f64], estimates: &[Estimate]) -> Self {
         same_length("Chart::dots", name, xs.len(), estimates.len());
-        let point = |(&x, of): (&f64, &Estimate)| Point { x, y: of.mean, bar: of.half_width };
-        self.with(Kind::Dots, name, xs.iter().zip(estimates).map(point).collect())
+        self.with_dots(name, xs, estimates)
     }
 
     /// Joins the dots of each series with thin lines, from left to right, so that several series
@@ -381,6 +388,7 @@ impl Chart {
             points,
             sample: None,
             gaps: vec![],
+            infinite: vec![],
             look: None,
             unreliable: vec![],
             is_listed: true,

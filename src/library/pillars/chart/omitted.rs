@@ -1,17 +1,21 @@
 //! What a chart does not draw: values outside its limits, gaps in its lines, and doubts.
 
 use super::scale::{ROUNDING, off_scale};
-use super::{Chart, Kind, Point, Series, Ticks};
+use super::{Chart, Kind, Point, Series, Ticks, infinite};
 use crate::text::some_of;
 use pillars_models::tools::number::{digits_for, label, thousands};
 
 /// A sentence for each of them.
 pub fn sentences(chart: &Chart) -> Vec<String> {
-    let gaps = chart.series.iter().filter(|series| !series.gaps.is_empty()).map(|series| {
-        let xs: Vec<f64> = series.gaps.iter().map(|(_, x)| *x).collect();
-        format!("“{}” has no finite value at {}.", series.name, some_of(&xs))
-    });
-    let mut gaps: Vec<String> = gaps.map(|own| chart.why_gaps.map_or(own, str::to_owned)).collect();
+    let gap = |series: &Series| {
+        let marked = infinite::marked(chart, series);
+        let xs: Vec<f64> =
+            series.gaps.iter().map(|(_, x)| *x).filter(|x| !marked.contains(x)).collect();
+        let own = || format!("“{}” has no finite value at {}.", series.name, some_of(&xs));
+        (!xs.is_empty()).then(|| chart.why_gaps.map_or_else(own, str::to_owned))
+    };
+    let mut gaps: Vec<String> = chart.series.iter().filter_map(gap).collect();
+    gaps.extend(chart.series.iter().filter_map(|series| infinite::sentence(chart, series)));
     gaps.dedup();
     let outside: Vec<String> =
         chart.series.iter().filter_map(|series| outside(chart, series)).collect();

@@ -159,7 +159,9 @@ impl<'a> Plot<'a> {
         }
 
         // An empty plot would look like a mistake in a saved figure, which has no caption.
-        if let Some(why) = self.chart.why_gaps.filter(|_| !self.chart.has_points()) {
+        let is_infinite = self.chart.series.iter().any(|series| !series.infinite.is_empty());
+        let why = self.chart.why_infinite.filter(|_| is_infinite).or(self.chart.why_gaps);
+        if let Some(why) = why.filter(|_| !self.chart.has_points()) {
             let why = Label::wrapped(why, 0.85 * TEXT, xs.end - xs.start - 2 * MARGIN, 6);
             let middle = ((xs.start + xs.end) / 2, (ys.start + ys.end - why.further()) / 2);
             why.write(area, HPos::Center, middle)?;

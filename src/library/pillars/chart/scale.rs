@@ -257,7 +257,12 @@ impl ValueFormatter<f64> for Scale {
 pub fn span_across(chart: &Chart) -> Option<Span> {
     let points = chart.series.iter().flat_map(|series| &series.points).map(|point| point.x);
     let samples = chart.series.iter().filter_map(|series| series.sample.as_ref());
-    span(points.chain(samples.filter_map(|sample| sample.edges.last().copied())), &chart.x)
+    let arrows =
+        chart.series.iter().flat_map(|series| super::infinite::marked(chart, series)).copied();
+    span(
+        points.chain(arrows).chain(samples.filter_map(|sample| sample.edges.last().copied())),
+        &chart.x,
+    )
 }
 
 /// The values that the vertical axis must cover. Unreliable dots that lie far from all other values do not count.

@@ -70,6 +70,7 @@ pub fn draw<DB: Canvas>(
         }
     }
     super::areas::name_areas(area, chart, &inside, &place)?;
+    super::infinite::draw(area, chart, &inside, &pixel)?;
     for (i, series) in of_kind(Kind::Histogram) {
         for bar in series.points.iter().filter(|bar| bar.y > 0.0) {
             let corner = |x, y| plot.map_coordinate(&(x, y));

@@ -17,7 +17,7 @@ impl Chart {
     /// display(waits.unreliable(&[false, true]));
     /// ```
     ///
-    /// An `Estimate` does not carry its warnings. If you pass estimates to `dots` yourself, collect the
+    /// An `Estimate` does not bring its warnings to a chart. If you pass estimates to `dots` yourself, collect the
     /// warnings with `with_doubts`, and flag the values with this method.
     ///
     /// An overloaded queue may wait a hundred times as long as the others, which would flatten their
@@ -105,7 +105,7 @@ fn in_brief(cause: Cause) -> Option<&'static str> {
         Cause::FewObservations => "too few observations",
         Cause::HeavyTail => "heavy tail",
         Cause::PartOfCycle => "only part of a cycle",
-        Cause::TimedOut => "timeouts left out",
+        Cause::TimedOut => "failed requests left out",
         Cause::NeverSent => "some requests never sent",
         Cause::NothingAnswered => "no request answered",
         Cause::Imprecise => "precision not reached",

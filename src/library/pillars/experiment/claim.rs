@@ -5,6 +5,7 @@ use super::ticks::{GREEN, GREY, Held, badge, tick};
 use crate::display::{Bundle, Rich, display};
 use crate::text::content;
 use pillars_ipc::{ALL_CLAIMS, CLAIM};
+use pillars_models::tools::doubt::provenance;
 use pillars_models::tools::number::short;
 
 /// A condition that [`claim`] and [`exercise`] can check. All but a plain `bool` also report what
@@ -109,6 +110,11 @@ pub fn between(found: f64, least: f64, most: f64) -> Check {
 /// The condition is a `bool`, or a comparison by [`about`] or [`between`], whose error message
 /// contains the value found.
 ///
+/// A claim also fails if it rests on a simulation that has raised a warning. The kernel follows such a result
+/// through the variables of all cells, so a warning about another simulation fails nothing. In a program
+/// without the kernel, every warning that the thread has raised since its last claim counts. To accept a
+/// result in spite of its warning, compute it inside `with_doubts`.
+///
 /// ```
 /// # use pillars::prelude::*;
 /// let wait = |load| Queue::mm1(load, 1.0).theory().unwrap().wait;
@@ -116,7 +122,7 @@ pub fn between(found: f64, least: f64, most: f64) -> Check {
 /// ```
 ///
 /// # Panics
-/// If the condition does not hold. Programs that run the notebook then report a failure.
+/// If the condition does not hold, or rests on a warning. Programs that run the notebook then report a failure.
 #[track_caller]
 pub fn claim(sentence: &str, condition: impl Holds) {
     state(sentence, false, condition.verdict());
@@ -140,7 +146,11 @@ pub fn arithmetic(sentence: &str, condition: impl Holds) {
 /// The part of [`claim`] that does not depend on the type of the condition, so that cells need not
 /// compile it.
 #[track_caller]
-fn state(sentence: &str, is_arithmetic: bool, (holds, found): (bool, String)) {
+fn state(sentence: &str, is_arithmetic: bool, verdict: (bool, String)) {
+    let (holds, found) = unless_in_doubt(
+        verdict,
+        "; to accept such a result on purpose, compute it inside `with_doubts`",
+    );
     if std::env::var_os(ALL_CLAIMS).is_some() {
         // The cell goes on, so that one failed claim hides no other.
         let claim = serde_json::json!({ "sentence": sentence, "holds": holds, "found": found });
@@ -153,9 +163,20 @@ fn state(sentence: &str, is_arithmetic: bool, (holds, found): (bool, String)) {
     tick(Held { sentence: sentence.to_owned(), is_arithmetic });
 }
 
+/// Turns a verdict into a failure if it rests on a warning, whose sentence has the remedy.
+fn unless_in_doubt((holds, found): (bool, String), advice: &str) -> (bool, String) {
+    let doubts = provenance::of_claim();
+    if doubts.is_empty() {
+        return (holds, found);
+    }
+    let warnings: Vec<_> = doubts.iter().map(|it| format!("“{}”", it.sentence)).collect();
+    let found = if holds || found.is_empty() { String::new() } else { format!("{found}, and ") };
+    (false, format!("{found}the result has the warning {}{advice}", warnings.join(" and ")))
+}
+
 /// Shows whether the reader has solved an exercise. If `condition` does not hold, the cell shows
 /// "not yet" with the goal and the value found so far. This is not an error, so the rest of the
-/// notebook still runs.
+/// notebook still runs. As for a [`claim`], a result with a warning does not count.
 ///
 /// ```
 /// # use pillars::prelude::*;
@@ -167,7 +188,8 @@ pub fn exercise(goal: &str, condition: impl Holds) {
     judge(goal, condition.verdict());
 }
 
-fn judge(goal: &str, (is_solved, found): (bool, String)) {
+fn judge(goal: &str, verdict: (bool, String)) {
+    let (is_solved, found) = unless_in_doubt(verdict, "");
     if is_solved {
         display(Marked { sign: "✓", word: "solved", colour: GREEN, text: goal });
         return;
@@ -212,6 +234,18 @@ mod tests {
     #[should_panic(expected = "claim failed: It is 44. (found 51.2, expected 40 to 48)")]
     fn a_claim_about_a_value_tells_the_one_that_was_found() {
         claim("It is 44.", between(51.2, 40.0, 48.0));
+    }
+
+    #[test]
+    #[should_panic(
+        expected = "claim failed: It is short. (the result has the warning “At a load of 1.02"
+    )]
+    fn without_the_kernel_a_claim_rests_on_the_warnings_of_its_thread() {
+        use crate::prelude::*;
+        let wait = || Queue::mm1(1.02, 1.0).simulate(Trials::new(10, 2_000)).wait.mean;
+        std::thread::spawn(wait).join().unwrap();
+        claim("It is accepted.", with_doubts(wait).0 < 100.0);
+        claim("It is short.", wait() < 100.0);
     }
 
     #[test]

@@ -8,7 +8,7 @@ use crate::chart::Chart;
 use crate::display::{Bundle, Rich};
 use crate::table::Table;
 use crate::text::some_of;
-use crate::tools::doubt::{Doubt, with_doubts};
+use crate::tools::doubt::{Doubt, gathered, provenance};
 use crate::tools::sim::Estimate;
 use pillars_models::tools::number::short;
 use pillars_models::tools::progress::Task;
@@ -31,6 +31,8 @@ pub struct Sweep {
     is_part: bool,
     /// The first doubt of each cause, with the values of the parameter that have a doubt of this cause.
     doubts: Vec<(Doubt, Vec<f64>)>,
+    /// The warnings that `with_doubts` has not accepted, each with its series and the index of its point.
+    unaccepted: Vec<(String, usize, Doubt)>,
 }
 
 #[derive(Clone, Debug)]
@@ -77,6 +79,7 @@ fn sweep_of(label: &str, values: Vec<f64>) -> Sweep {
         series: Vec::new(),
         is_part: false,
         doubts: vec![],
+        unaccepted: vec![],
     }
 }
 
@@ -106,7 +109,7 @@ impl Sweep {
     /// the first sweep that needs it. Outdated files stay in `DIR` until you delete them.
     ///
     /// # Panics
-    /// If there is already a series called `name`, or an estimate is not finite.
+    /// If there is already a series called `name`, or an estimate is not a number.
     #[track_caller]
     pub fn measured(self, name: &str, measure: impl Fn(f64) -> Estimate) -> Self {
         self.with_measured(name, &measure)
@@ -120,10 +123,10 @@ impl Sweep {
         let label = &self.label;
         let point = |x| {
             crate::tools::interrupt::tick();
-            let (estimate, doubts) = with_doubts(|| measure(x));
+            let (estimate, doubts) = gathered(|| measure(x));
             assert!(
-                estimate.mean.is_finite() && estimate.half_width.is_finite(),
-                "Sweep::measured: `{name}` must be a finite number everywhere, but at {label} = {x} it is \
+                estimate.mean > f64::NEG_INFINITY && !estimate.half_width.is_nan(),
+                "Sweep::measured: `{name}` must be a number everywhere, but at {label} = {x} it is \
                  {} ± {}; leave that value out of the sweep, or measure longer",
                 estimate.mean,
                 estimate.half_width
@@ -140,9 +143,13 @@ impl Sweep {
         let (estimates, doubts): (_, Vec<Vec<Doubt>>) = points.into_iter().unzip();
         let in_doubt = doubts.iter().map(|doubts| !doubts.is_empty()).collect();
         self.series.push((name.to_owned(), Values::Measured(estimates, in_doubt)));
-        for (x, doubts) in self.xs.iter().zip(doubts) {
+        for (point, (x, doubts)) in self.xs.iter().zip(doubts).enumerate() {
             for doubt in doubts {
-                doubt.raise();
+                // Each point is a simulation of its own, so only a claim that reads this one rests on its warning.
+                doubt.report();
+                if !provenance::is_accepting() {
+                    self.unaccepted.push((name.to_owned(), point, doubt.clone()));
+                }
                 match self.doubts.iter_mut().find(|(known, _)| known.is_like(&doubt)) {
                     Some((_, xs)) => xs.push(*x),
                     None => self.doubts.push((doubt, vec![*x])),
@@ -231,6 +238,7 @@ impl Sweep {
     /// series has a second column, named `±` and the name of the series, with half the width of its
     /// 95 % confidence interval.
     pub fn table(&self) -> Table {
+        self.rest_on(None, None);
         let table = Table::new("").numbers(&self.label, &self.xs).noted(&self.doubts());
         self.series().iter().fold(table, |table, (name, values)| match values {
             Values::Exact { values, .. } => table.numbers(name, values),
@@ -255,6 +263,7 @@ impl Sweep {
     /// If there are no measured series, or the exact ones match neither case.
     #[track_caller]
     pub fn largest_error_in_half_widths(&self) -> f64 {
+        self.rest_on(None, None);
         let (mut measured, mut exact) = (Vec::new(), Vec::new());
         for (_, values) in self.series() {
             match values {
@@ -284,6 +293,7 @@ impl Sweep {
     /// If there is no measured series called `measured`, or no exact one called `exact`.
     #[track_caller]
     pub fn largest_gap_between(&self, measured: &str, exact: &str) -> f64 {
+        self.rest_on(Some(measured), None);
         match (self.find(measured), self.find(exact)) {
             (Values::Measured(estimates, _), Values::Exact { values, .. }) => {
                 largest_gap(estimates, values)
@@ -307,7 +317,10 @@ impl Sweep {
     /// If there is no such series, or `x` is not one of the values of the sweep.
     #[track_caller]
     pub fn at(&self, name: &str, x: f64) -> f64 {
-        self.values(name)[self.position(x)]
+        match self.find(name) {
+            Values::Measured(..) => self.estimate(name, x).mean,
+            Values::Exact { values, .. } => values[self.position(x)],
+        }
     }
 
     /// Returns the estimate, with its confidence interval, of the measured series `name` where the
@@ -317,6 +330,7 @@ impl Sweep {
     /// If there is no such series, it is exact, or `x` is not one of the values of the sweep.
     #[track_caller]
     pub fn estimate(&self, name: &str, x: f64) -> Estimate {
+        self.rest_on(Some(name), Some(self.position(x)));
         match self.find(name) {
             Values::Measured(estimates, _) => estimates[self.position(x)],
             _ => {
@@ -334,11 +348,25 @@ impl Sweep {
     /// If there is no such series.
     #[track_caller]
     pub fn values(&self, name: &str) -> Vec<f64> {
+        self.rest_on(Some(name), None);
         match self.find(name) {
             Values::Measured(estimates, _) => {
                 estimates.iter().map(|estimate| estimate.mean).collect()
             }
             Values::Exact { values, .. } => values.clone(),
+        }
+    }
+
+    /// Makes the running statement rest on the warnings of one series or all, at one point or all.
+    fn rest_on(&self, series: Option<&str>, point: Option<usize>) {
+        for (name, at, doubt) in &self.unaccepted {
+            if series.is_none_or(|it| it == name) && point.is_none_or(|it| it == *at) {
+                let place = format!("At {} = {}", self.label, short(self.xs[*at], 6));
+                provenance::rest_on(&Doubt::new(
+                    doubt.cause,
+                    format!("{place}: {}", doubt.sentence),
+                ));
+            }
         }
     }
 

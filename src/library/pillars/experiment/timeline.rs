@@ -166,8 +166,8 @@ impl<O: Workload> SurveyTimeline for ScenarioResults<O> {
 /// If some store has stale reads, `visible_median` and `visible_p99` follow. They are the time until an
 /// update is [visible](Measured::visibility) at every node, in milliseconds.
 ///
-/// The last columns are the median latency of all answered requests, and its 99th percentile if there are at
-/// least 100 responses. Without `sides`, the `availability` of all nodes in the whole run comes before them.
+/// The last columns are the median latency of all requests, and its 99th percentile if there are at least 100. A
+/// request that got no response counts as infinitely late. Without `sides`, the `availability` of all nodes in the whole run comes before them.
 ///
 /// ```
 /// # use pillars::prelude::*;

@@ -6,7 +6,7 @@ use crate::chart::figure::on_screen;
 use crate::chart::{Chart, sharing};
 use crate::display::{self, Bundle, Shows, player};
 use crate::progress::labelled;
-use crate::tools::doubt::with_doubts;
+use crate::tools::doubt::gathered;
 
 /// The largest number of figures; with more, the notebook would become too large.
 const MOST: usize = 1000;
@@ -35,8 +35,8 @@ const MOST: usize = 1000;
 pub fn explore<C: Controls, R: Shows<By>, By>(controls: C, mut draw: impl FnMut(C::Values) -> R) {
     let parts = controls.parts();
     show(&parts, count(&parts), &mut |at| {
-        let (value, doubts) = with_doubts(|| draw(controls.values(at)));
-        Box::new(move || with_doubts(|| value.forms()).0.doubted(&doubts))
+        let (value, doubts) = gathered(|| draw(controls.values(at)));
+        Box::new(move || gathered(|| value.forms()).0.doubted(&doubts))
     });
 }
 

@@ -6,7 +6,7 @@ use super::record::{below_widget, played};
 use crate::cell;
 use crate::display::{self, Bundle, Handle};
 use crate::text::{content, escape};
-use crate::tools::doubt::with_doubts;
+use crate::tools::doubt::gathered;
 use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -36,7 +36,7 @@ struct Board {
 pub fn show(parts: Vec<Part>, mut figure: Draw) {
     // A doubt belongs to one position, and goes away with its figure.
     let mut draw: Draw = Box::new(move |at| {
-        let (drawn, doubts) = with_doubts(|| figure(at));
+        let (drawn, doubts) = gathered(|| figure(at));
         drawn.doubted(&doubts)
     });
     let at: Vec<usize> = parts.iter().map(|part| part.at).collect();

@@ -5,7 +5,7 @@ use super::Estimate;
 use super::statistics::{FEW, Z, student_t};
 use crate::doubt::{Cause, Doubt};
 use crate::number::short;
-use crate::sorting::sort_numbers;
+use crate::sorting::{SharedSort as _, sort_numbers};
 
 /// Gives the observation that has a rank, from 0 to their number.
 pub type ByRank = Box<dyn Fn(f64) -> f64>;
@@ -46,6 +46,36 @@ impl Observations for Vec<f64> {
     }
 }
 
+/// Observations, each with the number of those that it stands for.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct Weighted(pub Vec<(f64, f64)>);
+
+impl Observations for Weighted {
+    fn count(&self) -> f64 {
+        self.0.iter().map(|(_, weight)| weight).sum()
+    }
+
+    fn above(&self, value: f64) -> f64 {
+        self.0.iter().filter(|it| it.0 > value).map(|(_, weight)| weight).sum()
+    }
+
+    fn pooled(runs: &[&Self]) -> ByRank {
+        let mut all: Vec<(f64, f64)> = runs.iter().flat_map(|run| &run.0).copied().collect();
+        all.order_by(|a, b| a.0.total_cmp(&b.0));
+        let mut so_far = 0.0;
+        for (_, weight) in &mut all {
+            so_far += *weight;
+            *weight = so_far;
+        }
+        Box::new(move |rank| all[all.partition_point(|it| it.1 <= rank).min(all.len() - 1)].0)
+    }
+
+    fn resolution(value: f64) -> f64 {
+        <Vec<f64>>::resolution(value)
+    }
+}
+
 /// The largest standard error of the share in the tail, relative to that share. Beyond it, a few runs
 /// carry the tail. The calibration in tests/models/calibration.md rests on it.
 const UNEVEN: f64 = 0.3;
@@ -53,7 +83,7 @@ const UNEVEN: f64 = 0.3;
 /// Estimates the `p`-quantile, and raises a warning if too few observations lie beyond it.
 ///
 /// The share of observations above the quantile has an interval, from its spread over the runs. The
-/// quantiles at the ends of that interval bound the estimate (Woodruff's method).
+/// quantiles at the ends of that interval bound the estimate (Woodruff's method). Observations may be infinite.
 #[track_caller]
 pub fn quantile<'a, O: Observations + 'a>(
     runs: impl IntoIterator<Item = &'a O>,
@@ -68,12 +98,16 @@ pub fn quantile<'a, O: Observations + 'a>(
     }
 
     let by_rank = O::pooled(&runs);
-    let at = |p: f64| by_rank((p * all).clamp(0.5, all - 0.5));
+    let at = |p: f64| by_rank((p * all).min(all - 0.5).max(0.5));
     let value = at(p);
-    let above: Vec<_> = runs.iter().map(|run| (run.above(value), run.count())).collect();
+    let beyond = value.min(f64::MAX);
+    let above: Vec<_> = runs.iter().map(|run| (run.above(beyond), run.count())).collect();
     let spread = Estimate::of_ratio(&above).half_width;
     // Runs may agree by chance, but are taken to be no more precise than independent observations.
     let reach = spread.max(Z * (p * (1.0 - p) / all).sqrt());
+    if at(p + reach).is_infinite() {
+        return near_infinity(value, at(p - reach), p, runs.len());
+    }
     let (half_width, resolution) =
         ((at(p + reach) - value).max(value - at(p - reach)), O::resolution(value));
 
@@ -92,4 +126,18 @@ pub fn quantile<'a, O: Observations + 'a>(
     let half_width =
         Some(half_width.max(resolution)).filter(|it| *it > 1e-9 * value.abs()).unwrap_or(0.0);
     Estimate { mean: value, half_width, n: runs.len() }
+}
+
+/// The estimate of a quantile whose interval reaches from `least` to infinity.
+fn near_infinity(value: f64, least: f64, p: f64, n: usize) -> Estimate {
+    if least.is_infinite() {
+        return Estimate { mean: value, half_width: 0.0, n };
+    }
+    let sentence = format!(
+        "The runs cannot tell whether the {}-quantile is finite, because about as many observations are infinitely \
+         late as lie beyond it; use more runs, or another percentile.",
+        short(p, 12)
+    );
+    Doubt::new(Cause::FewObservations, sentence).raise();
+    Estimate { mean: value, half_width: f64::INFINITY, n }
 }

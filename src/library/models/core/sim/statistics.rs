@@ -181,6 +181,14 @@ impl Estimate {
 /// decimal places.
 impl fmt::Display for Estimate {
     fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        if !self.mean.is_finite() || !self.half_width.is_finite() {
+            let [mean, half_width] = [self.mean, self.half_width].map(|it| number::short(it, 4));
+            return if half_width == "0" {
+                f.write_str(&mean)
+            } else {
+                write!(f, "{mean} ± {half_width}")
+            };
+        }
         // Identical values can still give a tiny half width through rounding errors.
         if self.half_width <= 1e-12 * self.mean.abs() {
             return write!(f, "{} ± 0", number::short(self.mean, 6));

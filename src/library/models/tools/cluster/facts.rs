@@ -4,7 +4,7 @@
 use super::outcome::{Asked, Outcome};
 use super::property::Broken;
 use super::spread::Spread;
-use crate::consistency::{ConsistencyChecker, End, Operation, Specification, Verdict};
+use crate::consistency::{ConsistencyChecker, Operation, Specification, Verdict};
 use pillars_core::traffic::Occupancy;
 use std::collections::BTreeMap;
 
@@ -38,7 +38,6 @@ pub(super) struct Timed {
     /// The time until the response, the refusal or the timeout.
     pub waited: f64,
     pub is_answered: bool,
-    pub has_timed_out: bool,
 }
 
 impl Facts {
@@ -55,7 +54,6 @@ impl Facts {
             sent: it.invoked,
             waited: if it.end.is_some() { it.ended - it.invoked } else { 0.0 },
             is_answered: it.reply().is_some(),
-            has_timed_out: matches!(it.end, Some(End::TimedOut)),
         };
         let operations = run.history.operations().iter().zip(&run.asked);
         let (course, converged) = (&run.course.0, converged(run));
@@ -85,10 +83,7 @@ fn merged(mut attempts: Vec<Timed>, repeats: &[(usize, usize)]) -> Vec<Timed> {
     let mut is_first = vec![true; attempts.len()];
     for &(retry, before) in repeats.iter().rev() {
         let (Timed { asked, sent, .. }, last) = (attempts[before], attempts[retry]);
-        let has_timed_out =
-            last.has_timed_out || attempts[before].has_timed_out && !last.is_answered;
-        attempts[before] =
-            Timed { asked, sent, has_timed_out, waited: last.sent - sent + last.waited, ..last };
+        attempts[before] = Timed { asked, sent, waited: last.sent - sent + last.waited, ..last };
         is_first[retry] = false;
     }
     attempts.into_iter().zip(is_first).filter_map(|(it, is_first)| is_first.then_some(it)).collect()

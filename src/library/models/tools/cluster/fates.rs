@@ -25,6 +25,7 @@ pub fn observed<O: Workload>(history: &History<O::Call, O::Reply>) -> Traffic {
             (names.number(&operation.call), operation.process, operation.invoked);
         traffic.attempts.push(Attempt {
             call,
+            client: operation.process,
             node,
             sent,
             first_node: node,

@@ -151,7 +151,7 @@ impl Measured {
     }
 
     /// The requests to some nodes during the faults. It raises the doubt about an overloaded disk.
-    fn requests_in_trouble(&self, nodes: &[usize]) -> Requests<'_> {
+    fn requests_in_trouble<'a>(&self, nodes: &'a [usize]) -> Requests<'a> {
         let (periods, until) = (self.troubled(), self.scenario.until);
         let last = periods.iter().rev().find(|it| it.start < until);
         if let (Some(sync), Some(last)) = (self.serial_sync_time(), last) {
@@ -237,28 +237,26 @@ impl Measured {
     }
 
     /// The `p`-quantile of the response times at these nodes, in milliseconds: `latency(&[0], 0.99)` is the time within
-    /// which 99 % of the responses came. All runs are pooled. Only requests that were sent during a fault count,
+    /// which 99 % of the requests got a response, or infinity if more than 1 % got none. All runs are pooled. Only requests that were sent during a fault count,
     /// or all requests if the scenario has no faults.
     ///
     /// An earlier form, succeeded by `results.latency_quantile(0.99)`. To measure only some requests, put
     /// `nodes(&[0])` or `during(period)` before that call.
     ///
     /// # Panics
-    /// If there is no such node, if `p` is not at least 0 and below 1, or if fewer than 2 runs have
-    /// a response from these nodes.
+    /// If there is no such node, if `p` is not at least 0 and below 1, or if these nodes received no
+    /// such request.
     #[track_caller]
     pub fn latency(&self, nodes: &[usize], p: f64) -> Estimate {
         const PLACE: &str = "ScenarioResults::latency";
         self.check(PLACE, nodes);
         fraction(PLACE, p);
         let requests = self.requests_in_trouble(nodes);
-        let Some(latency) = requests.latency(p) else {
-            panic!(
-                "{PLACE}: fewer than 2 runs have something to measure, because too few requests were answered; let \
-                 the clients run longer, raise their timeout, or ask at other nodes"
-            )
-        };
-        latency
+        assert!(
+            !requests.is_empty(),
+            "{PLACE}: nobody asked at these nodes in that time; let the clients run longer, or ask at other nodes"
+        );
+        requests.latency(p)
     }
 
     /// The share of the clients' answered reads that were stale, from 0 to 1, over all runs. A read

@@ -72,14 +72,24 @@ impl OverTime {
         })
     }
 
-    /// The median latency, and the 99th percentile. If an interval has too few responses for that, the chart
-    /// shows the slowest responses. Of more than two groups it shows only the medians.
+    /// The median latency, and the 99th percentile. If an interval has too few requests for that, the chart
+    /// shows the slowest ones. Of more than two groups it shows only the medians. Where a value is infinite because
+    /// requests got no response, an arrow at the top takes the place of the curve.
     pub fn latency_chart(&self, title: &str) -> Chart {
         let groups: Vec<_> =
             self.asked_groups().iter().map(|it| (it.name(), it.intervals())).collect();
         let has_enough = !self.counts_ends
             && groups.iter().flat_map(|it| &it.1).all(|it| it.p99.is_some() || it.median.is_none());
-        let mut chart = self.frame(title, &self.timed("latency of answers"));
+        let label = if self.is_answered_only { "latency of the responses" } else { "latency" };
+        let mut chart = self.frame(title, &self.timed(label));
+        let curve = |chart,
+                     name: &str,
+                     intervals: &[Summary],
+                     value: &dyn Fn(&Summary) -> Option<f64>| {
+            curve(chart, name, intervals, value)
+                .explaining_gaps("A latency curve has a gap where there was no request to measure.")
+                .explaining_infinity("An arrow at the top marks a latency that is infinite, because requests got no response.")
+        };
         for (colour, (group, intervals)) in groups.iter().enumerate() {
             let named = |name: &str| {
                 if group.is_empty() { name.to_owned() } else { format!("{name}, {group}") }
@@ -257,9 +267,7 @@ fn curve(
     let point =
         |it: &Summary| (it.during.start.midpoint(it.during.end), value(it).unwrap_or(f64::NAN));
     let (times, values): (Vec<f64>, Vec<f64>) = intervals.iter().map(point).unzip();
-    chart
-        .line(name, &times, &values)
-        .explaining_gaps("A latency curve has a gap where no request was answered.")
+    chart.line(name, &times, &values)
 }
 
 impl Rich for OverTime {

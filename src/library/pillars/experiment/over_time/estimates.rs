@@ -5,13 +5,14 @@ use crate::tools::cluster::overloaded_disk;
 use pillars_core::checks::fraction;
 use pillars_core::doubt::{Cause, Doubt};
 use pillars_core::number::label;
+use pillars_core::sim::Estimate;
+use pillars_core::sim::pooled::{Observations as _, Weighted};
 use pillars_core::sim::steady::{drift, heavy_tail};
-use pillars_core::sim::{Estimate, pooled};
-use pillars_core::traffic::{Attempt, Fate};
+use pillars_core::traffic::{self, Attempt, Fate, Requests};
 
 impl OverTime {
     /// The share of the requests that are "fresh", "stale", "answered" (which is either), "refused" or
-    /// "unanswered", from 0 to 1.
+    /// "unanswered", from 0 to 1. It includes the requests that clients did not send while they waited for a timeout.
     ///
     /// # Panics
     /// If there is no such outcome, no request, or only one run. [`OverTime::total`] counts a single run.
@@ -25,45 +26,27 @@ impl OverTime {
             None if outcome == "answered" => vec![Fate::Fresh as usize, Fate::Stale as usize],
             None => panic!("{PLACE}: there is no outcome {outcome:?}; choose one of {names:?}"),
         };
-        let total = self.total();
-        assert!(
-            total.requests > 0,
-            "{PLACE}: no request is selected; choose other nodes or a longer period"
-        );
-
         let is_wanted =
-            |it: &&Attempt| it.fate.is_some_and(|fate| wanted.contains(&(fate as usize)));
-        let part = |run| {
-            (self.requests(run).filter(is_wanted).count() as f64, self.requests(run).count() as f64)
-        };
-        let share = Estimate::of_parts(&self.runs.iter().map(part).collect::<Vec<_>>());
-        if self.runs[0].is_closed
-            && 200 * total.unanswered > total.requests
-            && share.mean.fract() > 0.0
-        {
-            let sentence = "Clients send no requests while they wait for a timeout (coordinated omission), so the \
-                            share may make the system look too good; use `arrivals`.";
-            Doubt::new(Cause::NeverSent, sentence).raise();
-        }
-        share
+            |it: &Attempt| it.fate.is_some_and(|fate| wanted.contains(&(fate as usize)));
+        traffic::share(&self.checked_demand(PLACE), &is_wanted)
     }
 
-    /// The `p`-quantile of the latency of the answered requests, in milliseconds: use 0.99 for the 99th
-    /// percentile. All runs are pooled.
+    /// The `p`-quantile of the latency, in milliseconds: use 0.99 for the 99th percentile. It is infinite if more
+    /// than 1 % of the requests got no response. All runs are pooled.
     ///
     /// # Panics
-    /// If `p` is not at least 0 and below 1, or if there is no response or only one run.
+    /// If `p` is not at least 0 and below 1, or if there is no request or only one run.
     #[track_caller]
     pub fn latency_quantile(&self, p: f64) -> Estimate {
         self.quantile("latency_quantile", p)
     }
 
-    /// The `p`-quantile of the latency of the answered requests, in milliseconds. All runs are pooled.
+    /// The `p`-quantile of the latency, in milliseconds. All runs are pooled.
     ///
     /// An earlier form, succeeded by [`OverTime::latency_quantile`], which the results of `simulate` have too.
     ///
     /// # Panics
-    /// If `p` is not at least 0 and below 1, or if there is no response or only one run.
+    /// If `p` is not at least 0 and below 1, or if there is no request or only one run.
     #[track_caller]
     pub fn latency(&self, p: f64) -> Estimate {
         self.quantile("OverTime::latency", p)
@@ -73,17 +56,23 @@ impl OverTime {
     fn quantile(&self, place: &str, p: f64) -> Estimate {
         fraction(place, p);
         self.check_runs(place);
-        pooled::quantile(&self.latencies_of_runs(place, (1.0 - p) / 20.0), p)
+        let demand = self.checked_demand(place);
+        let latency = traffic::latency_quantile(&demand, p);
+        if latency.mean.is_finite() {
+            self.check_latencies(&demand, &latency, p);
+        }
+        latency
     }
 
-    /// The mean latency of the answered requests, in milliseconds.
+    /// The mean latency of the answered requests, in milliseconds. If some requests got no response, it has a warning,
+    /// unless you select the others with [`OverTime::answered`].
     ///
     /// # Panics
     /// If there is no response, or only one run.
     #[track_caller]
     pub fn mean_latency(&self) -> Estimate {
         self.check_runs("OverTime::mean_latency");
-        let runs = self.latencies_of_runs("OverTime::mean_latency", 0.0);
+        let runs = self.latencies_of_responses("OverTime::mean_latency", 0.0);
         let parts: Vec<(f64, f64)> =
             runs.iter().map(|run| (run.iter().sum(), run.len() as f64)).collect();
         let answers = parts.iter().map(|(_, count)| count).sum();
@@ -106,11 +95,12 @@ impl OverTime {
     /// The doubt that some runs answer most requests in the last quarter of the period, and others few.
     pub(super) fn disagreement(&self) -> Option<Doubt> {
         const ENOUGH: usize = 100;
+        let all = Self { is_answered_only: false, ..self.clone() };
         let from = self.during.end - (self.during.end - self.during.start) / 4.0;
         let answered = |(number, run)| {
-            let late = || self.requests(run).filter(|it| self.time_of(it) >= from);
-            let (part, all) = (late().filter_map(Attempt::latency).count(), late().count());
-            (all >= ENOUGH).then(|| (100 * part / all, number))
+            let late = || all.requests(run).filter(|it| self.time_of(it) >= from);
+            let (part, count) = (late().filter_map(Attempt::latency).count(), late().count());
+            (count >= ENOUGH).then(|| (100 * part / count, number))
         };
         let shares: Vec<(usize, usize)> =
             self.runs.iter().enumerate().filter_map(answered).collect();
@@ -122,32 +112,58 @@ impl OverTime {
         (most - least > 50).then(|| Doubt::new(Cause::RunsDisagree, sentence))
     }
 
-    /// The latencies of each run. They are in doubt if more than the share `negligible` has timed out.
+    /// The latencies of each run's responses. They are in doubt if more than the share `negligible` got none.
     #[track_caller]
-    pub(super) fn latencies_of_runs(&self, place: &str, negligible: f64) -> Vec<Vec<f64>> {
+    pub(super) fn latencies_of_responses(&self, place: &str, negligible: f64) -> Vec<Vec<f64>> {
         self.check_answers(place);
         let total = self.total();
-
-        let timed_out = total.unanswered as f64 / total.requests as f64;
-        if timed_out > negligible {
+        let failed = (total.refused + total.unanswered) as f64 / total.requests as f64;
+        if failed > negligible {
             let sentence = format!(
-                "The latency is too low, because it leaves out the {} % of the requests that got no answer; raise \
-                 the `timeout`, or read it together with the availability.",
-                label(100.0 * timed_out, 2)
+                "The latency is too low, because it leaves out the {} % of the requests that got no response; use \
+                 `latency_quantile`, or select the responses with `answered()` and report the availability too.",
+                label(100.0 * failed, 2)
             );
             Doubt::new(Cause::TimedOut, sentence).raise();
         }
-        if self.runs[0].is_closed && self.shaded().iter().any(|(during, _)| *during != self.during)
-        {
-            let sentence = "The latency may be too low, because clients send fewer requests during a fault \
-                            (coordinated omission); measure each period apart, or use `arrivals`.";
-            Doubt::new(Cause::NeverSent, sentence).raise();
-        }
+        self.check_responses();
+        self.responses()
+    }
 
-        let of_run = |run| self.requests(run).filter_map(Attempt::latency).collect();
-        let runs: Vec<Vec<f64>> = self.runs.iter().map(of_run).collect();
-        total.queue.or(total.disk_queue).and_then(|_| drift(&runs)).inspect(Doubt::raise);
-        runs
+    /// Raises the warnings about the distribution of the responses as a whole.
+    pub(super) fn check_responses(&self) {
+        const TAIL: f64 = 0.9;
+        let answered = self.answered();
+        let demand = answered.demand();
+        let all = Weighted::pooled(&[&traffic::latencies(&demand.concat())]);
+        let count = demand.iter().map(Vec::len).sum::<usize>() as f64;
+        let latency = Estimate { mean: all(TAIL * count), half_width: 0.0, n: demand.len() };
+        self.check_latencies(&demand, &latency, TAIL);
+    }
+
+    /// Raises the warnings about the `p`-quantile of the latency, if it is finite.
+    fn check_latencies(&self, demand: &[Requests], latency: &Estimate, p: f64) {
+        traffic::held_up(&self.runs, demand, latency, p).inspect(Doubt::raise);
+        if self.has_disks() || !self.runs[0].occupancy.is_empty() {
+            drift(&self.responses()).inspect(Doubt::raise);
+        }
+    }
+
+    fn responses(&self) -> Vec<Vec<f64>> {
+        self.runs
+            .iter()
+            .map(|run| self.requests(run).filter_map(Attempt::latency).collect())
+            .collect()
+    }
+
+    #[track_caller]
+    fn checked_demand(&self, place: &str) -> Vec<Requests<'_>> {
+        let demand = self.demand();
+        assert!(
+            demand.iter().any(|run| !run.is_empty()),
+            "{place}: no request is selected; choose other nodes or a longer period"
+        );
+        demand
     }
 
     #[track_caller]

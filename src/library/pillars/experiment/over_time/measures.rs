@@ -9,7 +9,7 @@ use std::ops::Range;
 /// Adds the measures of availability, latency and throughput to the results of `System::simulate`.
 ///
 /// A measure covers all requests of all runs, except for the final reads. To measure only some requests, select
-/// them first with `during`, `nodes` or `calls`. A selection is an [`OverTime`], which has the same selectors and
+/// them first with `during`, `nodes`, `calls` or `answered`. A selection is an [`OverTime`], which has the same selectors and
 /// measures.
 ///
 /// ```
@@ -42,25 +42,32 @@ pub trait Measures {
     #[track_caller]
     fn calls(&self, kind: &str) -> OverTime;
 
+    /// Selects the requests that got a response, for example to measure the latency of the responses alone.
+    #[track_caller]
+    fn answered(&self) -> OverTime;
+
     /// The share of the requests that have an outcome, from 0 to 1. `share("answered")` is the availability. The
-    /// other outcomes are "fresh", "stale", "refused" and "unanswered", which [`OverTime`] explains.
+    /// other outcomes are "fresh", "stale", "refused" and "unanswered", which [`OverTime`] explains. The share
+    /// includes the requests that clients did not send while they waited for a timeout.
     ///
     /// # Panics
     /// If there is no such outcome, or no request.
     #[track_caller]
     fn share(&self, outcome: &str) -> Estimate;
 
-    /// The mean latency of the answered requests, in milliseconds.
+    /// The mean latency of the answered requests, in milliseconds. If some requests got no response, it has a warning,
+    /// unless you select the others with `answered`.
     ///
     /// # Panics
     /// If no request was answered.
     #[track_caller]
     fn mean_latency(&self) -> Estimate;
 
-    /// The `p`-quantile of the latency of the answered requests, in milliseconds: use 0.99 for the 99th percentile.
+    /// The `p`-quantile of the latency, in milliseconds: use 0.99 for the 99th percentile. A request that got no
+    /// response counts as infinitely late, so that percentile is infinite if more than 1 % of the requests have failed.
     ///
     /// # Panics
-    /// If `p` is not at least 0 and below 1, or if no request was answered.
+    /// If `p` is not at least 0 and below 1, or if there is no request.
     #[track_caller]
     fn latency_quantile(&self, p: f64) -> Estimate;
 
@@ -91,7 +98,7 @@ pub trait Measures {
     #[track_caller]
     fn latency_cdf(&self, title: &str) -> Chart;
 
-    /// Draws the tail of the latency: the share of the responses that took at least each time, on a logarithmic axis.
+    /// Draws the tail of the latency: the share of the requests that took at least each time, on a logarithmic axis.
     ///
     /// # Panics
     /// If no request was answered.
@@ -134,6 +141,10 @@ impl<O: Workload> Measures for ScenarioResults<O> {
 
     fn calls(&self, kind: &str) -> OverTime {
         OverTime::selectable(self).calls(kind)
+    }
+
+    fn answered(&self) -> OverTime {
+        OverTime::selectable(self).answered()
     }
 
     fn share(&self, outcome: &str) -> Estimate {

@@ -17,7 +17,7 @@ use crate::tools::cluster::Visibility;
 use pillars_core::checks::{positive, within};
 use pillars_core::doubt::{Cause, Doubt};
 use pillars_core::number::{grouped, short};
-use pillars_core::traffic::{Attempt, Traffic};
+use pillars_core::traffic::{Attempt, Requests, Traffic};
 use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
@@ -44,7 +44,13 @@ const MOST: usize = 5_000;
 /// Registers, key-value stores, counters and sets define stale reads; other objects have *answered* in
 /// place of the first two. A request counts once, for the time and the node of its first attempt.
 ///
-/// A request's latency includes its retries. The history of a real store has results over time too, without
+/// A request's latency includes its retries. One that is refused or unanswered never gets its response, so it counts as
+/// infinitely late in every percentile; [`OverTime::answered`] leaves such requests out.
+///
+/// Without `arrivals`, a client sends nothing while it waits for a timeout. Shares and percentiles also count the
+/// requests that it would have sent at its usual pace, whereas the counts in a table are those that it did send.
+///
+/// The history of a real store has results over time too, without
 /// queues or retries, and each of its clients counts as a node.
 ///
 /// ```
@@ -68,6 +74,8 @@ pub struct OverTime {
     step: f64,
     during: Range<f64>,
     call: Option<String>,
+    /// Whether only the requests that got a response are selected.
+    is_answered_only: bool,
     /// Whether each node is selected.
     nodes: Vec<bool>,
     is_by_call: bool,
@@ -89,7 +97,7 @@ impl OverTime {
 
         if let Some((at, name)) = runs.iter().find_map(|run| run.broken.as_ref()) {
             let sentence = format!(
-                "A run breaks “{name}” after {at:.0} ms and ends there, so its later requests are missing; mend \
+                "A run breaks “{name}” after {at:.0} ms and ends there, so its later requests are missing; fix \
                  the protocol, or make the scenario `unwatched`."
             );
             Doubt::new(Cause::NeverSent, sentence).raise();
@@ -100,6 +108,7 @@ impl OverTime {
             step,
             during: from..until,
             call: None,
+            is_answered_only: false,
             nodes: vec![true; runs.iter().map(|run| run.nodes).max().unwrap_or(0)],
             is_by_call: false,
             is_by_node: false,
@@ -122,6 +131,12 @@ impl OverTime {
             panic!("OverTime::calls: no request is of the kind {kind:?}; choose one of {kinds:?}");
         };
         Self { call: Some((*found).to_owned()), ..self.clone() }
+    }
+
+    /// Keeps the requests that got a response. `answered().latency_quantile(0.99)` is the 99th percentile of the
+    /// responses alone, so read it together with the availability.
+    pub fn answered(&self) -> Self {
+        Self { is_answered_only: true, ..self.clone() }
     }
 
     /// Keeps the requests and the queues of these nodes. In a bare history, each client counts as a node.
@@ -235,9 +250,32 @@ impl OverTime {
     }
 
     fn is_selected_request(&self, attempt: &Attempt) -> bool {
+        self.is_selected_at_any_time(attempt) && self.during.contains(&self.time_of(attempt))
+    }
+
+    fn is_selected_at_any_time(&self, attempt: &Attempt) -> bool {
         attempt.fate.is_some()
             && self.nodes[attempt.first_node]
-            && self.during.contains(&self.time_of(attempt))
+            && (!self.is_answered_only || attempt.latency().is_some())
+    }
+
+    /// The selected requests of each run, with those that waiting clients did not send.
+    fn demand(&self) -> Vec<Requests<'_>> {
+        self.runs.iter().map(|run| self.demand_in(run)).collect()
+    }
+
+    fn demand_in<'a>(&'a self, run: &'a Traffic) -> Requests<'a> {
+        if self.counts_only_sent() {
+            return self.requests(run).map(|it| (it, 1.0)).collect();
+        }
+        let is_selected =
+            |it: &Attempt| self.is_selected_call(run, it) && self.is_selected_at_any_time(it);
+        run.requests(std::slice::from_ref(&self.during), &is_selected)
+    }
+
+    /// What a client would have sent is known only in retrospect, and is no response.
+    fn counts_only_sent(&self) -> bool {
+        self.counts_ends || self.is_answered_only
     }
 
     /// The last attempt of each request of the selected kind and nodes, in any period.

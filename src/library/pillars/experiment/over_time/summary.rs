@@ -1,11 +1,12 @@
 //! The counts, latencies and queues of each interval.
 
 use super::OverTime;
-use pillars_core::sorting::sort_numbers;
+use pillars_core::sim::pooled::{Observations as _, Weighted};
 use pillars_core::traffic::{Fate, Level, Occupancy};
 use std::ops::Range;
 
-/// What was observed in a period, in all runs together. Latencies are those of the answered requests.
+/// What was observed in a period, in all runs together. In the median, the 99th percentile and the
+/// longest latency, a request without a response counts as infinitely late.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct Summary {
@@ -23,11 +24,11 @@ pub struct Summary {
     pub refused: usize,
     /// The others, of which an attempt has timed out.
     pub unanswered: usize,
-    /// The mean latency.
+    /// The mean latency of the answered requests.
     pub mean: Option<f64>,
     /// The median latency.
     pub median: Option<f64>,
-    /// The 99th percentile, if there are at least 100 responses.
+    /// The 99th percentile, if there are at least 100 requests.
     pub p99: Option<f64>,
     /// The longest latency.
     pub slowest: Option<f64>,
@@ -54,12 +55,13 @@ impl Summary {
         [self.fresh, self.stale, self.refused, self.unanswered]
     }
 
-    fn set_latencies(&mut self, mut all: Vec<f64>) {
-        sort_numbers(&mut all);
-        self.mean = (!all.is_empty()).then(|| all.iter().sum::<f64>() / all.len() as f64);
-        self.median = all.get(all.len() / 2).copied();
-        self.p99 = (all.len() >= 100).then(|| all[(all.len() * 99).div_ceil(100) - 1]);
-        self.slowest = all.last().copied();
+    fn set_latencies(&mut self, all: &Weighted) {
+        let count = all.count();
+        let by_rank = Weighted::pooled(&[all]);
+        let at = |rank: f64| (count > 0.0).then(|| by_rank(rank));
+        self.median = at(count / 2.0);
+        self.p99 = at((0.99 * count).ceil() - 1.0).filter(|_| count >= 100.0);
+        self.slowest = at(count);
     }
 }
 
@@ -80,7 +82,10 @@ impl OverTime {
         // Rounding must not add an interval without width.
         let count = (((end - start) / self.step - 1e-9).ceil() as usize).max(1);
         let index = |time: f64| (((time - start) / self.step) as usize).min(count - 1);
-        let (mut all, mut latencies) = (vec![Summary::default(); count], vec![vec![]; count]);
+        let interval =
+            |at: usize| start + at as f64 * self.step..end.min(start + (at + 1) as f64 * self.step);
+        let mut all = vec![Summary::default(); count];
+        let (mut latencies, mut responses) = (vec![vec![]; count], vec![vec![]; count]);
 
         for run in self.runs.iter() {
             for attempt in self
@@ -98,14 +103,29 @@ impl OverTime {
                     Some(Fate::Refused) => all[at].refused += 1,
                     Some(Fate::Unanswered) | None => all[at].unanswered += 1,
                 }
-                latencies[at].extend(request.latency());
+                latencies[at].push((request.latency().unwrap_or(f64::INFINITY), 1.0));
+                responses[at].extend(request.latency());
+            }
+            for unsent in if self.counts_only_sent() { vec![] } else { run.unsent() } {
+                if self.is_selected_call(run, unsent.like)
+                    && self.is_selected_at_any_time(unsent.like)
+                {
+                    let latency = unsent.like.latency().unwrap_or(f64::INFINITY);
+                    let intervals = index(unsent.during.start)..=index(unsent.during.end);
+                    for at in intervals.filter(|at| unsent.count(&interval(*at)) > 0.0) {
+                        latencies[at].push((latency, unsent.count(&interval(at))));
+                    }
+                }
             }
         }
 
         for (at, summary) in all.iter_mut().enumerate() {
-            summary.during =
-                start + at as f64 * self.step..end.min(start + (at + 1) as f64 * self.step);
-            summary.set_latencies(latencies[(at + 1).saturating_sub(window)..=at].concat());
+            summary.during = interval(at);
+            let window = (at + 1).saturating_sub(window)..=at;
+            summary.set_latencies(&Weighted(latencies[window.clone()].concat()));
+            let responses: Vec<f64> = responses[window].concat();
+            summary.mean = (!responses.is_empty())
+                .then(|| responses.iter().sum::<f64>() / responses.len() as f64);
             summary.queue = self.highest(|it| &it.waiting, &summary.during);
             summary.utilization = self.highest(|it| &it.busy, &summary.during);
             summary.disk_queue = self.highest_at_disks(|it| &it.waiting, &summary.during);

@@ -27,10 +27,14 @@ impl OverTime {
             1 => "one run".to_owned(),
             runs => format!("{runs} runs together"),
         };
-        let caption = format!(
-            "The requests of {runs}, and the {} of the answered ones",
-            self.timed("latency")
-        );
+        let latency = self.timed("latency");
+        let caption = match self.is_answered_only {
+            true => format!("The answered requests of {runs}, and their {latency}"),
+            false if rows.iter().any(|row| row.1.slowest == Some(f64::INFINITY)) => format!(
+                "The requests of {runs}, and their {latency}; ∞ means no response, and the mean is that of the responses"
+            ),
+            false => format!("The requests of {runs}, and their {latency}"),
+        };
         let mut table = Table::new(&caption)
             .noted(&self.shared_doubts())
             .with("time", numbers(|it| Some(it.during.start)));

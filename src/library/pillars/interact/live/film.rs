@@ -116,6 +116,11 @@ impl Lane {
         let curve = |of: &dyn Fn(&Summary) -> Value| -> Value {
             [&Summary::default()].into_iter().chain(&intervals).map(of).collect()
         };
+        // The outcomes above these curves show the requests that got no response.
+        let responses = self.results.answered().smoothed(WINDOW);
+        let latency = |of: &dyn Fn(&Summary) -> Option<f64>| -> Value {
+            [None].into_iter().chain(responses.iter().map(of)).map(rounded).collect()
+        };
         let outcome = |(at, name): (usize, &str)| {
             let colour = format!("rgb({} {} {})", COLOURS[at].0, COLOURS[at].1, COLOURS[at].2);
             json!({ "name": name, "colour": colour, "values": curve(&|it| it.outcomes()[at].into()) })
@@ -133,8 +138,8 @@ impl Lane {
             "verdicts": self.verdicts,
             "attempts": curve(&|it| it.attempts.into()),
             "hasRetries": self.results.has_retries(),
-            "median": curve(&|it| rounded(it.median)),
-            "slowest": curve(&|it| rounded(it.slowest)),
+            "median": latency(&|it| it.median),
+            "slowest": latency(&|it| it.slowest),
         });
         // When an update becomes visible is known only later, so the view shows the lag that reads have seen so far.
         let lags = (0..intervals.len()).map(|at| {

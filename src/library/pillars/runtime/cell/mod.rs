@@ -23,6 +23,7 @@ use std::panic::{self, AssertUnwindSafe, Location};
 use std::sync::Once;
 use std::task::{Context, Poll};
 
+pub use pillars_models::tools::doubt::provenance;
 pub use pillars_models::tools::interrupt::tick;
 
 /// An error that the user's code returned by `?`: its text, and where it happened.
@@ -76,6 +77,7 @@ fn whole_erased(cell: &mut dyn FnMut()) {
     };
     fault = fault::unanswered().or(fault);
     display::doubts::end_cell();
+    provenance::end_cell(&store::put(), &store::names());
     interrupt::clear();
     end_with_variables(Outcome {
         fault,

@@ -1,0 +1,178 @@
+//! The requests that clients would have sent if they had not been waiting for a timeout.
+//!
+//! A client that waits for each response sends few requests during an outage, so a plain count makes the outage look
+//! short (*coordinated omission*). Shares and percentiles therefore also count the requests that it would have sent at
+//! its usual pace. Each of these is taken to fare like the client's request before it or after it.
+
+use super::{Attempt, Traffic};
+use crate::doubt::{Cause, Doubt};
+use crate::sim::Estimate;
+use crate::sim::pooled::{self, Observations as _, Weighted};
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// Requests that a client did not send.
+pub struct Unsent<'a> {
+    pub during: Range<f64>,
+    /// Their number in a millisecond.
+    rate: f64,
+    /// The request whose fate they share.
+    pub like: &'a Attempt,
+}
+
+impl Unsent<'_> {
+    /// Their number in a period.
+    pub fn count(&self, period: &Range<f64>) -> f64 {
+        self.rate * (self.during.end.min(period.end) - self.during.start.max(period.start)).max(0.0)
+    }
+}
+
+/// The last attempts of some requests, each with the number of requests that it stands for.
+pub type Requests<'a> = Vec<(&'a Attempt, f64)>;
+
+impl Traffic {
+    /// The selected requests that were sent in these periods, or would have been.
+    pub fn requests(
+        &self,
+        periods: &[Range<f64>],
+        is_selected: &dyn Fn(&Attempt) -> bool,
+    ) -> Requests<'_> {
+        let is_sent = |it: &&Attempt| {
+            it.fate.is_some() && periods.iter().any(|during| during.contains(&it.first_sent))
+        };
+        let sent = self.attempts.iter().filter(is_sent).map(|it| (it, 1.0));
+        let unsent = self
+            .unsent()
+            .into_iter()
+            .map(|it| (it.like, periods.iter().map(|during| it.count(during)).sum()));
+        sent.chain(unsent).filter(|(request, count)| *count > 0.0 && is_selected(request)).collect()
+    }
+
+    /// What each client did not send after a request that failed.
+    pub fn unsent(&self) -> Vec<Unsent<'_>> {
+        let has_failed = |it: &Attempt| it.fate.is_some() && it.latency().is_none();
+        if !self.is_closed || !self.attempts.iter().any(has_failed) {
+            return vec![];
+        }
+        let mut clients: BTreeMap<usize, Vec<&Attempt>> = BTreeMap::new();
+        for request in self.attempts.iter().filter(|it| it.fate.is_some()) {
+            clients.entry(request.client).or_default().push(request);
+        }
+
+        // The usual time from one request of a client to its next.
+        let pairs = clients.values().flat_map(|requests| requests.windows(2));
+        let gaps =
+            pairs.filter(|it| !has_failed(it[0])).map(|it| it[1].first_sent - it[0].first_sent);
+        let (sum, count) = gaps.fold((0.0, 0.0), |(sum, count), gap| (sum + gap, count + 1.0));
+        if sum <= 0.0 {
+            return vec![];
+        }
+        clients.values().flat_map(|requests| self.unsent_by(requests, sum / count)).collect()
+    }
+
+    fn unsent_by<'a>(&self, requests: &[&'a Attempt], usual_gap: f64) -> Vec<Unsent<'a>> {
+        let mut unsent = vec![];
+        let mut is_outage = false;
+        for (at, &request) in requests.iter().enumerate() {
+            // The think time is no wait, and a quick refusal holds nobody up.
+            let wait = request.first_sent..request.ended.min(self.until);
+            if request.latency().is_some() || wait.end - wait.start <= usual_gap {
+                is_outage &= request.latency().is_none();
+                continue;
+            }
+            let before = at.checked_sub(1).map_or(f64::NEG_INFINITY, |at| requests[at].first_sent);
+            is_outage |=
+                self.faults.iter().any(|(during, _)| (before..wait.end).contains(&during.start));
+
+            // A request that was lost by chance says nothing about the next ones. An outage lasts until its fault
+            // ends, or else until some time during the last wait.
+            let next = requests.get(at + 1).copied();
+            let ends =
+                self.faults.iter().map(|(during, _)| during.end).filter(|end| wait.contains(end));
+            let change = match (next, is_outage) {
+                // In a history, a new client may take the place of one that has timed out.
+                (None, false) if wait.end < self.until => wait.end,
+                (_, false) => wait.start,
+                (Some(_), true) => ends.reduce(f64::max).unwrap_or(wait.start.midpoint(wait.end)),
+                (None, true) => ends.reduce(f64::max).unwrap_or(wait.end),
+            };
+            let rate = 1.0 / usual_gap;
+            unsent.push(Unsent { during: wait.start..change, rate, like: request });
+            unsent.extend(next.map(|like| Unsent { during: change..wait.end, rate, like }));
+        }
+        unsent
+    }
+}
+
+/// The share of the requests of several runs that have a property.
+pub fn share(runs: &[Requests], has: &dyn Fn(&Attempt) -> bool) -> Estimate {
+    let part = |run: &Requests| {
+        let count = |(part, all): (f64, f64), (request, count): &(&Attempt, f64)| {
+            (part + if has(request) { *count } else { 0.0 }, all + count)
+        };
+        let (part, all) = run.iter().fold((0.0, 0.0), count);
+        (part.round(), all.round())
+    };
+    Estimate::of_parts(&runs.iter().map(part).collect::<Vec<_>>())
+}
+
+/// The latencies of some requests. One that got no response is infinitely late.
+pub fn latencies(requests: &Requests) -> Weighted {
+    Weighted(
+        requests
+            .iter()
+            .map(|(it, count)| (it.latency().unwrap_or(f64::INFINITY), *count))
+            .collect(),
+    )
+}
+
+/// The `p`-quantile of the latency in several runs.
+#[track_caller]
+pub fn latency_quantile(runs: &[Requests], p: f64) -> Estimate {
+    pooled::quantile(&runs.iter().map(latencies).collect::<Vec<_>>(), p)
+}
+
+/// The warning that the `p`-quantile would be clearly above its `estimate` if slow responses had not held clients up.
+pub fn held_up(
+    runs: &[Traffic],
+    selected: &[Requests],
+    estimate: &Estimate,
+    p: f64,
+) -> Option<Doubt> {
+    const CLEARLY: f64 = 1.25;
+    runs.first().filter(|run| run.is_closed && !run.faults.is_empty())?;
+
+    let by_time: Vec<Weighted> = selected.iter().map(weighted_by_time).collect();
+    let sum = |of: &dyn Fn(&Weighted) -> f64| by_time.iter().map(of).sum::<f64>();
+    let is_too_low = sum(&|it| it.above(CLEARLY * estimate.high()))
+        > CLEARLY * (1.0 - p) * sum(&Weighted::count);
+    let sentence = "The latency is too low, because clients send fewer requests while a fault slows the responses \
+                    (coordinated omission); measure each node and period apart, or use `arrivals`.";
+    is_too_low.then(|| Doubt::new(Cause::NeverSent, sentence))
+}
+
+/// The latencies, of which each stands for the time since its client's last response. That time does not depend on the
+/// latency itself, so only slowness that lasts gains weight.
+fn weighted_by_time(requests: &Requests) -> Weighted {
+    let mut last: BTreeMap<usize, &Attempt> = BTreeMap::new();
+    let mut gaps = vec![];
+    for (request, _) in requests {
+        // The unsent requests come last, and repeat earlier ones.
+        let before = last.get(&request.client).copied();
+        if before.is_some_and(|it| it.first_sent >= request.first_sent) {
+            gaps.push(None);
+            continue;
+        }
+        last.insert(request.client, request);
+        gaps.push(
+            before.filter(|it| it.latency().is_some()).map(|it| request.first_sent - it.first_sent),
+        );
+    }
+
+    let usual = gaps.iter().flatten().sum::<f64>() / gaps.iter().flatten().count() as f64;
+    let mut weighted = latencies(requests);
+    for ((_, weight), gap) in weighted.0.iter_mut().zip(gaps) {
+        *weight *= gap.map_or(1.0, |gap| gap / usual);
+    }
+    weighted
+}

@@ -1,0 +1,81 @@
+//! Infinite values, which are drawn as arrows at the top of the plot.
+
+use super::figure::{Canvas, Failure};
+use super::placing::Area;
+use super::series::Look;
+use super::{Chart, Kind, Point, Series, shapes};
+use crate::text::some_of;
+use pillars_models::tools::sim::Estimate;
+use plotters::coord::Shift;
+use plotters::prelude::DrawingArea;
+
+/// The length of an arrow, and the least distance between two of one series.
+const ARROW: i32 = 30;
+
+impl Chart {
+    /// Gives the infinite values of lines arrows too, and a sentence in the caption. A formula's pole is only a gap.
+    pub(crate) fn explaining_infinity(self, sentence: &'static str) -> Self {
+        Self { why_infinite: Some(sentence), ..self }
+    }
+
+    /// Adds dots. An interval without an upper end cannot be drawn, so its dot is hollow instead.
+    #[track_caller]
+    pub(super) fn with_dots(self, name: &str, xs: &[f64], estimates: &[Estimate]) -> Self {
+        let (mut points, mut gaps, mut unreliable) = (vec![], vec![], vec![]);
+        for (&x, of) in xs.iter().zip(estimates) {
+            if of.mean == f64::INFINITY && x.is_finite() {
+                gaps.push((points.len(), x));
+            } else {
+                let is_open = of.half_width == f64::INFINITY;
+                points.push(Point {
+                    x,
+                    y: of.mean,
+                    bar: if is_open { 0.0 } else { of.half_width },
+                });
+                unreliable.push(is_open);
+            }
+        }
+
+        let mut chart = self.with(Kind::Dots, name, points);
+        if let Some(series) = chart.series.last_mut() {
+            series.infinite = gaps.iter().map(|(_, x)| *x).collect();
+            series.gaps = gaps;
+            series.unreliable = if unreliable.contains(&true) { unreliable } else { vec![] };
+        }
+        chart
+    }
+}
+
+/// Where a series has arrows.
+pub fn marked<'a>(chart: &Chart, series: &'a Series) -> &'a [f64] {
+    if series.kind == Kind::Dots || chart.why_infinite.is_some() { &series.infinite } else { &[] }
+}
+
+/// What the caption says about the arrows of a series.
+pub fn sentence(chart: &Chart, series: &Series) -> Option<String> {
+    let xs = Some(marked(chart, series)).filter(|xs| !xs.is_empty())?;
+    let own = || {
+        format!("“{}” is infinite at {}, as the arrows at the top show.", series.name, some_of(xs))
+    };
+    Some(chart.why_infinite.map_or_else(own, str::to_owned))
+}
+
+/// Draws the arrows, in a row for each series. `pixel` gives the place of an x.
+pub fn draw<DB: Canvas>(
+    area: &DrawingArea<DB, Shift>,
+    chart: &Chart,
+    inside: &Area,
+    pixel: &dyn Fn(f64) -> i32,
+) -> Result<(), Failure<DB>> {
+    let all = chart.series.iter().map(|series| marked(chart, series)).zip(Look::all(chart));
+    for (row, (xs, look)) in (0..).zip(all.filter(|(xs, _)| !xs.is_empty())) {
+        let tip = inside.top + row * ARROW;
+        let mut places: Vec<i32> = xs.iter().map(|x| pixel(*x)).collect();
+        places.sort_unstable();
+        places.dedup_by(|next, kept| *next - *kept < ARROW);
+        for x in places {
+            shapes::arrow(area, x, (tip + ARROW, tip), look.colour)?;
+        }
+    }
+    Ok(())
+}
