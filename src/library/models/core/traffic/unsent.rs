@@ -7,7 +7,7 @@
 use super::{Attempt, Traffic};
 use crate::doubt::{Cause, Doubt};
 use crate::sim::Estimate;
-use crate::sim::pooled::{self, Observations as _, Weighted};
+use crate::sim::pooled::{self, Weighted};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -54,20 +54,18 @@ impl Traffic {
         if !self.is_closed || !self.attempts.iter().any(has_failed) {
             return vec![];
         }
+        let clients = self.by_client();
+        let Some(usual_gap) = usual_gap(&clients) else { return vec![] };
+        clients.iter().flat_map(|requests| self.unsent_by(requests, usual_gap)).collect()
+    }
+
+    /// The last attempts of each client's requests.
+    fn by_client(&self) -> Vec<Vec<&Attempt>> {
         let mut clients: BTreeMap<usize, Vec<&Attempt>> = BTreeMap::new();
         for request in self.attempts.iter().filter(|it| it.fate.is_some()) {
             clients.entry(request.client).or_default().push(request);
         }
-
-        // The usual time from one request of a client to its next.
-        let pairs = clients.values().flat_map(|requests| requests.windows(2));
-        let gaps =
-            pairs.filter(|it| !has_failed(it[0])).map(|it| it[1].first_sent - it[0].first_sent);
-        let (sum, count) = gaps.fold((0.0, 0.0), |(sum, count), gap| (sum + gap, count + 1.0));
-        if sum <= 0.0 {
-            return vec![];
-        }
-        clients.values().flat_map(|requests| self.unsent_by(requests, sum / count)).collect()
+        clients.into_values().collect()
     }
 
     fn unsent_by<'a>(&self, requests: &[&'a Attempt], usual_gap: f64) -> Vec<Unsent<'a>> {
@@ -102,6 +100,15 @@ impl Traffic {
         }
         unsent
     }
+}
+
+/// The mean time from a request that was answered to the next of the same client.
+fn usual_gap(clients: &[Vec<&Attempt>]) -> Option<f64> {
+    let pairs = clients.iter().flat_map(|requests| requests.windows(2));
+    let gaps =
+        pairs.filter(|it| it[0].latency().is_some()).map(|it| it[1].first_sent - it[0].first_sent);
+    let (sum, count) = gaps.fold((0.0, 0.0), |(sum, count), gap| (sum + gap, count + 1.0));
+    (sum > 0.0).then_some(sum / count)
 }
 
 /// The share of the requests of several runs that have a property.
@@ -142,37 +149,26 @@ pub fn held_up(
     const CLEARLY: f64 = 1.25;
     runs.first().filter(|run| run.is_closed && !run.faults.is_empty())?;
 
-    let by_time: Vec<Weighted> = selected.iter().map(weighted_by_time).collect();
-    let sum = |of: &dyn Fn(&Weighted) -> f64| by_time.iter().map(of).sum::<f64>();
-    let is_too_low = sum(&|it| it.above(CLEARLY * estimate.high()))
-        > CLEARLY * (1.0 - p) * sum(&Weighted::count);
+    let slow = CLEARLY * estimate.high();
+    let (mut above, mut all) = (0.0, 0.0);
+    for (run, requests) in runs.iter().zip(selected) {
+        let gap = usual_gap(&run.by_client()).unwrap_or(f64::INFINITY);
+        let is_in_fault = |it: &Attempt| {
+            run.faults
+                .iter()
+                .any(|(during, _)| it.first_sent < during.end && during.start < it.ended)
+        };
+        for (request, count) in requests {
+            // The requests that its client did not send meanwhile would have waited for the same moment.
+            let wait = request.latency().filter(|_| is_in_fault(request)).unwrap_or(0.0);
+            let is_slow = request.latency().is_none_or(|it| it > slow);
+            above += count * (f64::from(is_slow) + ((wait - slow).max(0.0) / gap).floor());
+            all += count * (1.0 + (wait / gap).floor());
+        }
+    }
+
+    let is_too_low = above > CLEARLY * (1.0 - p) * all;
     let sentence = "The latency is too low, because clients send fewer requests while a fault slows the responses \
                     (coordinated omission); measure each node and period apart, or use `arrivals`.";
     is_too_low.then(|| Doubt::new(Cause::NeverSent, sentence))
-}
-
-/// The latencies, of which each stands for the time since its client's last response. That time does not depend on the
-/// latency itself, so only slowness that lasts gains weight.
-fn weighted_by_time(requests: &Requests) -> Weighted {
-    let mut last: BTreeMap<usize, &Attempt> = BTreeMap::new();
-    let mut gaps = vec![];
-    for (request, _) in requests {
-        // The unsent requests come last, and repeat earlier ones.
-        let before = last.get(&request.client).copied();
-        if before.is_some_and(|it| it.first_sent >= request.first_sent) {
-            gaps.push(None);
-            continue;
-        }
-        last.insert(request.client, request);
-        gaps.push(
-            before.filter(|it| it.latency().is_some()).map(|it| request.first_sent - it.first_sent),
-        );
-    }
-
-    let usual = gaps.iter().flatten().sum::<f64>() / gaps.iter().flatten().count() as f64;
-    let mut weighted = latencies(requests);
-    for ((_, weight), gap) in weighted.0.iter_mut().zip(gaps) {
-        *weight *= gap.map_or(1.0, |gap| gap / usual);
-    }
-    weighted
 }

@@ -132,7 +132,7 @@ impl OverTime {
 
     /// Raises the warnings about the distribution of the responses as a whole.
     pub(super) fn check_responses(&self) {
-        const TAIL: f64 = 0.9;
+        const TAIL: f64 = 0.95;
         let answered = self.answered();
         let demand = answered.demand();
         let all = Weighted::pooled(&[&traffic::latencies(&demand.concat())]);
