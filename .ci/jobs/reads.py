@@ -76,6 +76,7 @@ READS: dict[str, Reads] = {
     "test_saved_moves": (*OUTPUTS, *CHECKS),
     "test_judges": (*OUTPUTS, "notebooks/0[567]*", *SHARED, "tests/notebooks/solutions/*"),
     "test_doubts": (*OUTPUTS, "docs/experiments.md"),
+    "test_provenance": OUTPUTS,
     "test_experiments": (*OUTPUTS, "docs/experiments.md"),
     "test_first_start": (*OUTPUTS, "notebooks/0[01]-*", *SHARED),
     "test_guide": (*OUTPUTS, "README.md", "docs/library.md", "docs/students.md", *SHARED),

@@ -11,6 +11,7 @@ mod cluster;
 mod earlier_names;
 mod earlier_paths;
 mod experiment_measures;
+mod failed_requests;
 mod figures;
 mod host;
 mod live;

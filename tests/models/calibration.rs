@@ -214,6 +214,7 @@ fn requests(report: &mut Report) {
     // A client sends about 45 requests in a run.
     for (runs, timeout) in [(10, 200.0), (100, 200.0), (100, 10.0)] {
         let scenario = Scenario::nodes(2).clients(1).reads(1.0).timeout(timeout);
+        let in_time = |latency: f64| if latency < timeout { latency } else { f64::INFINITY };
         report.row(
             &format!("`Scenario`, timeout {timeout} ms"),
             Trials::new(runs, 45),
@@ -223,8 +224,8 @@ fn requests(report: &mut Report) {
                     &|it: &ScenarioResults<CounterSpec>| it.availability(&[0]),
                     1.0 - f64::exp(-timeout / 2.0),
                 ),
-                (&|it| it.latency(&[0], 0.99), 2.0 * 100_f64.ln()),
-                (&|it| it.latency(&[0], 0.999), 2.0 * 1000_f64.ln()),
+                (&|it| it.latency(&[0], 0.99), in_time(2.0 * 100_f64.ln())),
+                (&|it| it.latency(&[0], 0.999), in_time(2.0 * 1000_f64.ln())),
             ],
         );
     }

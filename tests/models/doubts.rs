@@ -102,15 +102,15 @@ fn the_doubts_of_parallel_runs_reach_their_caller_in_order() {
 }
 
 #[test]
-fn requests_that_are_left_out_are_named() {
+fn requests_without_a_response_count_or_are_named() {
     let apart =
         |far| Scenario::nodes(3).regions(&[&[0], &[1], &[2]], Distribution::deterministic(far));
     let tail = |timeout| {
         let runs =
             apart(55.0).until(5000.0).timeout(timeout).survey(|n| Raft::new(n).led_by(0), 20);
-        causes(|| runs.latency(&[0, 1, 2], 0.99))
+        runs.latency(&[0, 1, 2], 0.99).mean
     };
-    assert!(tail(200.0).contains(&TimedOut) && !tail(2000.0).contains(&TimedOut));
+    assert!(tail(200.0).is_infinite() && tail(2000.0).is_finite());
     assert_eq!(causes(|| apart(60.0).survey(Abd::new, 10).linearizable()), [NothingAnswered]);
 
     for timeout in [200.0, 3_000.0] {
@@ -119,7 +119,8 @@ fn requests_that_are_left_out_are_named() {
             .until(6000.0)
             .partition(&[&[0, 1], &[2, 3, 4]], 1000.0..5000.0);
         let runs = cut.survey(Abd::new, 10);
-        assert_eq!(causes(|| runs.availability(&[0, 1, 2, 3, 4])), [NeverSent]);
+        let (all, doubts) = with_doubts(|| runs.availability(&[0, 1, 2, 3, 4]));
+        assert!((all.mean - 0.6).abs() < 0.03 && doubts.is_empty(), "{all}, {doubts:?}");
         assert_eq!(causes(|| runs.availability(&[2, 3, 4])), []);
     }
     let lossy = System::of(2, |_| Echo {})
