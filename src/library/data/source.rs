@@ -125,6 +125,15 @@ impl Source {
         Ok(Some(text))
     }
 
+    /// The same, but a line that ends in a lone `\r` ends in `\n` instead.
+    pub fn lines(&mut self) -> Result<Option<String>, String> {
+        let Some(mut text) = self.block()? else { return Ok(None) };
+        for at in Vec::from_iter(lone_returns(text.as_bytes())) {
+            text.replace_range(at..=at, "\n");
+        }
+        Ok(Some(text))
+    }
+
     /// How the text read so far was stored, such as `UTF-8 in gzip`.
     pub fn storage(&self) -> String {
         let packing = if matches!(self.bytes, Bytes::Gzip(_)) { " in gzip" } else { "" };
@@ -203,6 +212,10 @@ pub fn within_limits(files: &[PathBuf]) -> Result<(), String> {
 
 /// The number of line breaks: `\n`, `\r\n` or `\r`.
 pub fn line_breaks(text: &[u8]) -> usize {
-    let lone = memchr::memchr_iter(b'\r', text).filter(|at| text.get(at + 1) != Some(&b'\n'));
-    memchr::memchr_iter(b'\n', text).count() + lone.count()
+    memchr::memchr_iter(b'\n', text).count() + lone_returns(text).count()
+}
+
+/// The position of each `\r` that no `\n` follows.
+fn lone_returns(text: &[u8]) -> impl Iterator<Item = usize> {
+    memchr::memchr_iter(b'\r', text).filter(|at| text.get(at + 1) != Some(&b'\n'))
 }

@@ -155,12 +155,18 @@ fn with(file: &CsvFile, option: &str) -> String {
     format!("`CsvFile::new({:?}).{option}.read()?`", file.path.display().to_string())
 }
 
+/// The first alternative of some advice, if the file is a log. The reader of logs would send any other file back here.
+fn as_log(file: &CsvFile) -> &'static str {
+    if crate::logs::is_log(&file.path) { "read this log with `Table::read_log`, or " } else { "" }
+}
+
 pub fn undecided(file: &CsvFile, undecided: Undecided) -> String {
     match undecided {
         Undecided::Empty => "is empty".to_owned(),
         Undecided::Nothing => format!(
-            "no separator splits its lines into a table: read a server's log with `Table::read_log`, or name the \
-             separator, as in {}, or keep the lines whole with `one_column().without_header()`",
+            "no separator splits its lines into a table: {}name the separator, as in {}, or keep the lines whole \
+             with `one_column().without_header()`",
+            as_log(file),
             with(file, "separator(' ')")
         ),
         Undecided::Comments => format!(
@@ -219,10 +225,11 @@ pub fn misfit(file: &CsvFile, line: usize, misfit: &Misfit, rules: &Rules) -> St
             limits::COLUMNS
         ),
         Misfit::Fields(fields) => format!(
-            "line {line} has {fields} fields, but the table has {}; put a text that contains {} in quotes and double \
-             each quote within it, or set `separator` or `skip_lines` of `CsvFile`; if the file is a log, try \
-             `Table::read_log`, or keep the lines whole with `one_column().without_header()`",
+            "line {line} has {fields} fields, but the table has {}; {}put a text that contains {} in quotes and double \
+             each quote within it, or set `separator` or `skip_lines` of `CsvFile`, or keep the lines whole with \
+             `one_column().without_header()`",
             counted(rules.width, "column"),
+            as_log(file),
             plural(rules.dialect.separator.unwrap_or(b','))
         ),
         Misfit::Redeclared => format!(

@@ -31,7 +31,7 @@ fn read(path: &Path, visit: &mut Visit) -> Result<Option<Cut>, String> {
         // An unfinished value is parsed again only once the text has doubled, which keeps the time linear.
         let wanted = (2 * stream.text.len()).min(OBJECT);
         while stream.text.len() <= wanted && !has_ended {
-            match source.block()? {
+            match source.lines()? {
                 Some(block) => stream.text.push_str(&block),
                 None => has_ended = true,
             }

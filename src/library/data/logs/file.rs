@@ -7,6 +7,7 @@ use super::pattern::Pattern;
 use super::{directive, lines, recognise, refusal, requests};
 use crate::ReadError;
 use crate::source::Source;
+use std::path::Path;
 
 /// A file's fields, and what is known about them.
 #[derive(Default)]
@@ -100,6 +101,17 @@ impl Reader {
     }
 }
 
+/// Whether the reader of logs knows the format of a file, or has advice on it that does not lead to another reader.
+pub fn is_log(path: &Path) -> bool {
+    let Ok(Some(block)) = Source::open(path).and_then(|mut source| source.lines()) else {
+        return false;
+    };
+    let sample = block.trim_start();
+    FORMATS.iter().any(|format| format.layout.reader(sample).is_some())
+        || recognise::best(&Vec::from_iter(&FORMATS), sample, false).is_some()
+        || refusal::program(sample).is_some_and(|advice| !advice.contains("read_csv"))
+}
+
 fn by_pattern(pattern: &Pattern, options: &Options) -> Result<Log, Unread> {
     let source = Source::open(&options.path).map_err(Unread::Closed)?;
     let (log, misfits) =
@@ -114,7 +126,7 @@ fn by_pattern(pattern: &Pattern, options: &Options) -> Result<Log, Unread> {
 }
 
 fn by_content(formats: &[&'static Format], options: &Options) -> Result<Found, Unread> {
-    let block = Source::open(&options.path).and_then(|mut source| source.block());
+    let block = Source::open(&options.path).and_then(|mut source| source.lines());
     let block = block.map_err(Unread::Closed)?.unwrap_or_default();
     let sample = block.trim_start();
     if sample.is_empty() {

@@ -2,7 +2,9 @@
 
 use super::kind::{is_digits, is_local, moment};
 use super::log::{Log, Options};
-use crate::{CsvFile, ReadError, counted};
+use crate::cells::is_missing;
+use crate::numbers::{self, Mark, Number};
+use crate::{CsvFile, ReadError, Texts, Values, counted};
 use std::collections::HashMap;
 
 /// The columns that JMeter 5 writes by default. Earlier versions begin with the same eight.
@@ -11,18 +13,30 @@ const NAMES: &str = "timeStamp elapsed label responseCode responseMessage thread
 
 const SEPARATORS: [char; 4] = [',', '\t', ';', '|'];
 
+/// The columns in which JMeter writes whole numbers of milliseconds or of bytes.
+const WHOLE: [&str; 7] =
+    ["timeStamp", "elapsed", "bytes", "sentBytes", "Latency", "IdleTime", "Connect"];
+
+/// How spreadsheets write `true` and `false` in English, German, French, Spanish, Italian, Portuguese and Dutch.
+const TRUE: [&str; 7] = ["true", "wahr", "vrai", "verdadero", "vero", "verdadeiro", "waar"];
+const FALSE: [&str; 5] = ["false", "falsch", "faux", "falso", "onwaar"];
+
 /// Whether a line is a result with the default columns.
 pub fn is_sample(line: &str) -> bool {
     let mut fields = line.split(SEPARATORS);
+    let is_whole = |text: &str| text.split('.').all(is_digits);
     fields.next().and_then(moment).is_some()
-        && fields.next().is_some_and(is_digits)
+        && fields.next().is_some_and(is_whole)
         && fields.skip(5).any(|field| field == "true" || field == "false")
 }
 
 pub fn read(options: &Options, sample: &str) -> Result<Log, ReadError> {
-    let has_header = !is_sample(sample.lines().next().unwrap_or_default());
-    let file = CsvFile::new(&options.path);
-    let mut log = Log::from_csv(if has_header { file } else { file.without_header() })?;
+    let first_line = sample.lines().next().unwrap_or_default();
+    let has_header = !is_sample(first_line);
+    let file = CsvFile::new(&options.path).decimal_point();
+    let file = if has_header { file } else { file.without_header() };
+    let mut log = Log::from(file.reading()?);
+    let written: Vec<String> = log.columns.iter().map(|(name, _)| name.clone()).collect();
     if !has_header {
         let known = if log.columns.len() == NAMES.split(' ').count() { usize::MAX } else { 8 };
         for ((name, _), default) in log.columns.iter_mut().zip(NAMES.split(' ').take(known)) {
@@ -34,6 +48,32 @@ pub fn read(options: &Options, sample: &str) -> Result<Log, ReadError> {
             ));
         }
     }
+
+    // A spreadsheet may have saved the file. The columns that show this are read again, as they are written.
+    let is_respelled = |at: &usize| {
+        let (name, values) = &log.columns[*at];
+        let is_plain =
+            matches!(values, Values::Integers(_) | Values::SomeIntegers(_) | Values::Times(_));
+        WHOLE.contains(&name.as_str()) && !is_plain
+    };
+    let respelled = Vec::from_iter((0..log.columns.len()).filter(is_respelled));
+    if !respelled.is_empty() {
+        let file = respelled.iter().fold(file, |file, at| file.texts(&written[*at]));
+        let as_texts = file.reading()?.columns;
+        for at in respelled {
+            let (Values::Texts(texts), (name, values)) = (&as_texts[at].1, &mut log.columns[at])
+            else {
+                continue;
+            };
+            let numbers = numbers_in(texts, first_line.contains(';'));
+            let refusal = |why| options.error(&format!("in the column `{name}`, {why}"));
+            if let Some(numbers) = numbers.map_err(refusal)? {
+                *values = numbers;
+            }
+        }
+    }
+    spell_successes(&mut log).map_err(|reason| options.error(&reason))?;
+
     log.is_local = sample
         .lines()
         .nth(usize::from(has_header))
@@ -56,6 +96,76 @@ pub fn read(options: &Options, sample: &str) -> Result<Log, ReadError> {
         );
     }
     Ok(log)
+}
+
+/// The numbers in a column of whole numbers that a spreadsheet has formatted, or `None` if it has no numbers. Other programs
+/// write JMeter's format with fractions, so `1.237` needs evidence: a number without a point, or semicolons between the fields.
+fn numbers_in(texts: &Texts, has_semicolons: bool) -> Result<Option<Values>, String> {
+    const ADVICE: &str = "read the file that JMeter wrote, or save it with plain digits";
+    let cells = || (0..texts.len()).map(|row| Some(texts.get(row)).filter(|it| !is_missing(it)));
+    let present = || cells().flatten();
+    let parsed = |mark: Mark| {
+        let parse =
+            |cell: Option<&str>| cell.map(|it| numbers::parse(it, mark).ok_or(())).transpose();
+        cells().map(parse).collect::<Result<Vec<_>, ()>>().ok()
+    };
+    let integers = |all: &[Option<Number>]| {
+        let integer = |number: &Option<Number>| match *number {
+            Some(Number::Float(_)) => None,
+            Some(Number::Integer(whole)) => Some(Some(whole)),
+            None => Some(None),
+        };
+        all.iter().map(integer).collect::<Option<Vec<_>>>()
+    };
+    let (with_point, with_comma) = (parsed(Mark::Point), parsed(Mark::Comma));
+    if with_point.is_none() && with_comma.is_none() {
+        return Ok(None);
+    }
+    if let Some(cell) = present().find(|cell| cell.contains("E+")) {
+        return Err(format!("a spreadsheet has rounded a number to `{cell}`: {ADVICE}"));
+    }
+
+    if let Some(whole) = with_comma.as_deref().and_then(integers) {
+        let is_evident = with_point.is_none()
+            || present().any(|cell| !cell.contains('.'))
+            || has_semicolons && !present().all(|cell| cell.ends_with(".000"));
+        return match present().next().filter(|_| !is_evident) {
+            Some(cell) => {
+                Err(format!("`{cell}` can mean a number above a thousand or a fraction: {ADVICE}"))
+            }
+            None => Ok(Some(Values::from_integers(whole))),
+        };
+    }
+    let float = |number: Number| match number {
+        Number::Integer(whole) => whole as f64,
+        Number::Float(float) => float,
+    };
+    let floats = with_point.or(with_comma).into_iter().flatten().map(|it| it.map(float));
+    Ok(Some(Values::from_numbers(floats.collect())))
+}
+
+/// Writes the column `success` as JMeter does.
+fn spell_successes(log: &mut Log) -> Result<(), String> {
+    let spelled: Texts = {
+        let success = log.texts("success");
+        let spelled = |row: usize| {
+            let text = success(row);
+            let is = |word: &&str| text.eq_ignore_ascii_case(word);
+            match () {
+                () if text.is_empty() => Ok(""),
+                () if text == "1" || TRUE.iter().any(is) => Ok("true"),
+                () if text == "0" || FALSE.iter().any(is) => Ok("false"),
+                () => Err(format!(
+                    "has `{text}` in the column `success`: replace its values by `true` and `false`"
+                )),
+            }
+        };
+        (0..log.rows()).map(spelled).collect::<Result<_, _>>()?
+    };
+    if let Some((_, values)) = log.columns.iter_mut().find(|(name, _)| name == "success") {
+        *values = Values::Texts(spelled);
+    }
+    Ok(())
 }
 
 fn leave_out(log: &mut Log, kept: &[usize], what: &str, why: &str) {

@@ -3,7 +3,7 @@
 use super::kind::{moment, rounded};
 use super::log::{Log, Options, moments};
 use crate::json::{Cut, Rows, each_value};
-use crate::{CsvFile, ReadError, Values};
+use crate::{ReadError, Values};
 
 /// The metrics that k6 writes once for each request.
 const REQUESTS: [&str; 2] = ["http_req_duration", "grpc_req_duration"];
@@ -63,8 +63,8 @@ impl Points {
     }
 }
 
-pub fn csv(options: &Options, _sample: &str) -> Result<Log, ReadError> {
-    requests(Log::from_csv(CsvFile::new(&options.path))?, options)
+pub fn csv(options: &Options, sample: &str) -> Result<Log, ReadError> {
+    requests(Log::from_csv(options, sample)?, options)
 }
 
 pub fn json(options: &Options, _sample: &str) -> Result<Log, ReadError> {

@@ -67,7 +67,7 @@ impl Kind {
             Self::User => text == "-" || !text.split(' ').any(|word| word == "-"),
             Self::Latency => {
                 is_digits(text)
-                    || ["skipped", "failed", "serialization", "deadlock"].contains(&text)
+                    || ["skipped", "failed", "serialization", "deadlock", "other"].contains(&text)
             }
         };
         is_text.then_some(Cell::Text(text))

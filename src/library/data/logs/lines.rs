@@ -57,7 +57,7 @@ pub fn read(
 ) -> Result<(Log, Tally), String> {
     let mut all = Part::new(pattern);
     loop {
-        let blocks = std::iter::from_fn(|| source.block().transpose());
+        let blocks = std::iter::from_fn(|| source.lines().transpose());
         let blocks: Vec<String> =
             blocks.take(4 * rayon::current_num_threads()).collect::<Result<_, _>>()?;
         if blocks.is_empty() {
@@ -101,7 +101,7 @@ impl Part {
                 continue;
             }
             let fits = pattern.matches(line, &mut row);
-            if !whole.ends_with(['\n', '\r']) && (!fits || is_shorter(line, &row, &previous)) {
+            if !whole.ends_with('\n') && (!fits || is_shorter(line, &row, &previous)) {
                 part.cut.add(1, part.lines);
             } else if fits {
                 part.push(&row, pattern);

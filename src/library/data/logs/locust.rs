@@ -2,7 +2,7 @@
 
 use super::kind::rounded;
 use super::log::{Log, Options, moments};
-use crate::{CsvFile, ReadError, Times, Values, counted};
+use crate::{ReadError, Times, Values, counted};
 use std::collections::{HashMap, VecDeque};
 
 /// Workers report every few seconds, so a shorter window would make the rates jump.
@@ -10,8 +10,9 @@ const WINDOW: i64 = 10_000_000;
 
 /// Reads `…_stats_history.csv`. Its means are those since the start of the test; the differences of
 /// their sums give the means of the last seconds.
-pub fn history(options: &Options, _sample: &str) -> Result<Log, ReadError> {
-    let mut log = read(options, true, "of single requests, which the rows `Aggregated` include")?;
+pub fn history(options: &Options, sample: &str) -> Result<Log, ReadError> {
+    let mut log =
+        read(options, sample, true, "of single requests, which the rows `Aggregated` include")?;
     let times = log.remove("Timestamp").map(|values| moments(&values, None)).unwrap_or_default();
     let (rates, responses): (Vec<_>, Vec<_>) = {
         let (count, mean) =
@@ -54,8 +55,8 @@ pub fn history(options: &Options, _sample: &str) -> Result<Log, ReadError> {
 }
 
 /// Reads `…_stats.csv`, which has the whole test in a row for each request.
-pub fn totals(options: &Options, _sample: &str) -> Result<Log, ReadError> {
-    let mut log = read(options, false, "`Aggregated`, the sum of the others")?;
+pub fn totals(options: &Options, sample: &str) -> Result<Log, ReadError> {
+    let mut log = read(options, sample, false, "`Aggregated`, the sum of the others")?;
     let mean = ["Average Response Time", "Average response time"]
         .into_iter()
         .find(|it| log.get(it).is_some());
@@ -71,8 +72,8 @@ pub fn totals(options: &Options, _sample: &str) -> Result<Log, ReadError> {
 }
 
 /// Reads either the rows of the sums or the others, unless there are none of that sort.
-fn read(options: &Options, sums: bool, others: &str) -> Result<Log, ReadError> {
-    let mut log = Log::from_csv(CsvFile::new(&options.path))?;
+fn read(options: &Options, sample: &str, sums: bool, others: &str) -> Result<Log, ReadError> {
+    let mut log = Log::from_csv(options, sample)?;
     let names = (0..log.rows()).map(log.texts("Name")).enumerate();
     let is_sum = |name: &str| name == "Aggregated" || name == "Total";
     let rows: Vec<usize> =

@@ -43,8 +43,12 @@ impl From<Reading> for Log {
 }
 
 impl Log {
-    pub fn from_csv(file: CsvFile) -> Result<Self, ReadError> {
-        Ok(file.decimal_point().reading()?.into())
+    /// Reads a program's CSV file, which begins with `sample`. Programs write commas between fields and decimal points, but
+    /// a file with another separator may come from a spreadsheet with other notations.
+    pub fn from_csv(options: &Options, sample: &str) -> Result<Self, ReadError> {
+        let has_commas = sample.lines().next().is_some_and(|names| names.contains(','));
+        let file = CsvFile::new(&options.path);
+        Ok(if has_commas { file.decimal_point() } else { file }.reading()?.into())
     }
 
     pub fn from_json(options: &Options, _sample: &str) -> Result<Self, ReadError> {

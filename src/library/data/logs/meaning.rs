@@ -70,6 +70,7 @@ impl Meaning {
 const SECONDS: f64 = 1.0;
 const MILLIS: f64 = 1e-3;
 const MICROS: f64 = 1e-6;
+const NANOS: f64 = 1e-9;
 
 const SERVER_ERROR: Test = Test::Between("status", 500.0, 599.0);
 
@@ -152,7 +153,7 @@ pub const TRAEFIK: Meaning = Meaning { abandoned: NGINX.abandoned, ..APACHE };
 /// The status is 0 if nothing was sent, as when the client leaves before a backend has answered.
 pub const CADDY: Meaning = Meaning {
     times: &[("ts", Edge::End)],
-    response: &[("duration", SECONDS)],
+    response: &[("duration", SECONDS), ("duration_ms", MILLIS), ("duration_ns", NANOS)],
     abandoned: &[Test::Between("status", 0.0, 0.0), Test::Between("status", 499.0, 499.0)],
     request: &["request.uri"],
     ..PLAIN
@@ -255,7 +256,7 @@ pub const PGBENCH: Meaning = Meaning {
     wait: &[("schedule_lag", MICROS)],
     service: &[("latency - schedule_lag", MICROS)],
     abandoned: &[Test::Begins("latency", "skipped")],
-    failed: &[Test::Begins("latency", "failed|serialization|deadlock")],
+    failed: &[Test::Begins("latency", "failed|serialization|deadlock|other")],
     kinds: &[
         (Kind::Time, "time_epoch"),
         (Kind::Integer, "client_id transaction_no script_no time_us schedule_lag retries"),
@@ -269,21 +270,23 @@ pub const JMETER: Meaning = Meaning {
     time_unit: Some(1e3),
     response: &[("elapsed", MILLIS)],
     abandoned: &[Test::Begins("responseMessage", "Non HTTP response message: Read timed out")],
-    failed: &[Test::Begins("success", "false|FALSE|False")],
+    failed: &[Test::Begins("success", "false")],
     status: "responseCode",
     request: &["label"],
     thread: "threadName",
     ..PLAIN
 };
 
-/// The error code 1050 is a timeout of the request.
+/// The error code 1050 is a timeout of the request. A call of gRPC has only a status, in which 1 to 16 are errors, and 4
+/// means that its deadline has passed.
 pub const K6: Meaning = Meaning {
     times: &[("timestamp", Edge::End)],
     response: &[("metric_value + time_to_connect", MILLIS), ("metric_value", MILLIS)],
-    abandoned: &[Test::Between("error_code", 1050.0, 1050.0)],
+    abandoned: &[Test::Between("error_code", 1050.0, 1050.0), Test::Between("status", 4.0, 4.0)],
     failed: &[
         Test::Begins("expected_response", "false"),
         Test::Between("error_code", 1000.0, 1399.0),
+        Test::Between("status", 1.0, 16.0),
     ],
     request: &["name", "url"],
     ..PLAIN

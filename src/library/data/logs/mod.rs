@@ -28,6 +28,7 @@ mod several;
 mod traces;
 
 use crate::{ReadError, Reading, counted};
+pub(crate) use file::is_log;
 use log::Options;
 use meaning::Edge;
 use std::path::Path;

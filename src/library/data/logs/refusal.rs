@@ -25,7 +25,7 @@ pub fn reason(sample: &str, named: Option<&str>) -> String {
 }
 
 /// The advice for a log of a known program in a format that is not read.
-fn program(sample: &str) -> Option<String> {
+pub fn program(sample: &str) -> Option<String> {
     let lines = || sample.lines().take(500);
     let words: Vec<&str> = lines().next()?.split(' ').take(6).collect();
     let has_interval = words[0].parse().ok().and_then(since_1970).is_some();
@@ -42,6 +42,11 @@ fn program(sample: &str) -> Option<String> {
     } else if has_interval && words.len() == 6 && words.iter().all(|word| is_digits(word)) {
         "is an aggregated log of pgbench, which has no single transactions: run pgbench with --log but without \
          --aggregate-interval, or read the sums with `Table::read_csv`"
+            .to_owned()
+    } else if lines().any(|line| line.starts_with("RUN\t")) && sample.contains("\nUSER\t") {
+        "is a log of Gatling, whose lines have different fields: keep its requests with \
+         `grep ^REQUEST simulation.log > requests.tsv`, and read those with \
+         `CsvFile::new(\"requests.tsv\").without_header().read()`"
             .to_owned()
     } else if has_keys(sample, &["log", "stream", "time"]) {
         "has each line wrapped in Docker's JSON: unwrap them with `jq -j .log FILE > access.log`, and read that file"

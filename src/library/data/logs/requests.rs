@@ -122,12 +122,11 @@ fn responses(log: &mut Log, meaning: &Meaning) -> Option<Durations> {
 /// A duration in seconds, with a note on where it comes from.
 fn durations(log: &mut Log, sums: &[Sum], what: &str) -> Option<Durations> {
     let ((name, unit), all) = summed(log, sums)?;
-    let unit = if unit == 1.0 {
-        "s"
-    } else if unit == 1e-3 {
-        "ms"
-    } else {
-        "µs"
+    let unit = match unit {
+        1.0 => "s",
+        1e-3 => "ms",
+        1e-6 => "µs",
+        _ => "ns",
     };
     log.notes.push(format!("{what} is {name} ({unit})"));
     Some(all)

@@ -31,7 +31,7 @@ impl Table {
     /// | HAProxy's HTTP and TCP logs | request or connection | response, wait, service | the client aborted or timed out; in a TCP log, before it reached a server |
     /// | AWS Application, Classic and Network Load Balancers | request or connection | response | the status is 460 (Application) |
     /// | JMeter's CSV | sample, without sub-samples and transactions | response | reading timed out |
-    /// | k6's CSV and JSON | request | response, with the time to connect | the request timed out |
+    /// | k6's CSV and JSON | request | response, with the time to connect | the request timed out, or a call of gRPC passed its deadline |
     /// | `pgbench --log` | transaction | response; with `--rate` also wait and service | it was skipped |
     /// | Jaeger's and Zipkin's JSON | trace | response | |
     ///
@@ -43,9 +43,9 @@ impl Table {
     ///   labels, and with `rate (1/s)` for a counter. If the metric's name gives a unit, `value` is
     ///   called `value (s)` or `value (bytes)`.
     ///
-    /// HAProxy's custom `log-format`, Traefik's JSON, Envoy's logs, Docker's JSON wrapper, JMeter's XML
-    /// and pgbench's aggregated logs are refused, and the error says what to do instead. OTLP is not
-    /// read.
+    /// HAProxy's custom `log-format`, Traefik's JSON, Envoy's logs, Docker's JSON wrapper, JMeter's XML,
+    /// Gatling's text logs and pgbench's aggregated logs are refused, and the error says what to do
+    /// instead. OTLP is not read.
     ///
     /// # Fields that need care
     /// - If `$msec` was added to nginx's default format, it is recognised provided that it has the key
@@ -53,6 +53,11 @@ impl Table {
     /// - If Apache logs both `%s` and `%>s`, `status` is the final status, and the other is called
     ///   `original_status`.
     /// - Caddy's own messages are left out. Caddy also logs the status 0 if no handler has responded.
+    ///   Its log does not state the `duration_format`, so whole numbers are taken as milliseconds or
+    ///   nanoseconds by their size, and refused if both are plausible.
+    /// - JMeter's results may have been saved by a spreadsheet, with separators between thousands. They
+    ///   are refused if `1.237` can also be a fraction, or if the spreadsheet has rounded the times.
+    /// - In k6's output, a call of gRPC has `failed` unless its status is 0.
     /// - If HAProxy's termination state shows that the server or the proxy broke off, as `sD` and `PH`
     ///   do, the request has `failed` whatever its status. A denied request (`PR`, `PT`) is judged by
     ///   its status. With `option logasap`, you get a warning that the times are too short.

@@ -5,6 +5,7 @@ mod lines;
 mod meanings;
 mod recorded;
 mod records;
+mod settings;
 
 use super::LogFile;
 use crate::testing::{check, file};
