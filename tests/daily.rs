@@ -79,6 +79,8 @@ fn fmt_changes_only_the_layout_of_code() {
 fn an_exported_project_prints_what_its_notebook_prints() {
     let dir = scratch("export");
     fs::write(dir.join("more.rs"), "fn loaded() -> HashSet<u8> { [7].into() }").unwrap();
+    let tools = ["fn tool() -> u8 { 1 }", "fn tool() -> u8 { 2 }\nprintln!(\"{}\", tool());"];
+    fs::write(dir.join("tools.ipynb"), notebook_of(&tools)).unwrap();
     fs::write(dir.join("number.txt"), "12").unwrap();
     fs::create_dir_all(dir.join("shop/src")).unwrap();
     let manifest = "[package]\nname = \"shop\"\nedition = \"2024\"\n[workspace]";
@@ -93,6 +95,7 @@ fn an_exported_project_prints_what_its_notebook_prints() {
         "struct Loud;\nimpl Drop for Loud { fn drop(&mut self) { println!(\"dropped\") } }\nlet loud = Loud;\ndrop(p)",
         "(0..50).map(|a| P { a, b: 0 }).collect::<Vec<_>>()",
         ":dep shop = { path = \"shop\" }\nshop::price()",
+        ":load tools.ipynb\nassert_eq!(tool(), 2);",
         "fn main() { println!(\"a whole program\") }",
     ];
     let ran = run_and_export(&dir, &cells);

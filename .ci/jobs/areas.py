@@ -27,7 +27,6 @@ AREAS: dict[str, tuple[str, ...]] = {
     "tooling": (".github/*", ".gitlab-ci.yml", ".devcontainer/*", "Dockerfile", ".dockerignore", "benches/*", "fuzz/*"),
     # No job names this whole area, but only its own files. The helpers that many tests share belong to no area.
     "tests": (
-        "tests/api/*",
         "tests/ci/*",
         "tests/cli.rs",
         "tests/clients/browser/*",

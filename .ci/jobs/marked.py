@@ -9,7 +9,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from table import IGNORED, PILLARS, RELEASES
+from table import IGNORED, PILLARS
 
 
 def parts_of_tests(program: str, name: str) -> dict[str, str]:
@@ -19,22 +19,16 @@ def parts_of_tests(program: str, name: str) -> dict[str, str]:
     return {it["name"]: "models" if name in PILLARS else it["ignore_message"].partition(":")[0] for it in tests}
 
 
-def main(part: str, program: str, prefix: str = "") -> None:
+def main(part: str, program: str) -> None:
     name = Path(program).name.rpartition("-")[0]
     # This program has a harness of its own, which ignores nothing.
     tests = {} if name == "differential" else parts_of_tests(program, name)
     for test in (test for test, marker in tests.items() if marker not in IGNORED.get(name, "").split()):
         sys.exit(f"no job runs {test}: begin its reason with a part that .ci/jobs/table.py lists for `{name}`")
-    for test, marker in tests.items():
-        # Each release has a job of its own, which selects its tests by their module.
-        if marker in RELEASES.values() and RELEASES.get(test.partition("::")[0].removeprefix("release_")) != marker:
-            sys.exit(
-                f"no job runs {test}: move it to the module of a release that .ci/jobs/table.py gives to `{marker}`"
-            )
     if part == "audit":
         return
 
-    chosen = [test for test, marker in tests.items() if marker == part and test.startswith(prefix)]
+    chosen = [test for test, marker in tests.items() if marker == part]
     if not chosen:
         sys.exit(f"`{name}` has no test of the part `{part}`: mark one, or remove the job from .ci/jobs/table.py")
     os.execv(program, [program, "--ignored", "--exact", *chosen])

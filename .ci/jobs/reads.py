@@ -37,10 +37,9 @@ READS: dict[str, Reads] = {
     "notebooks": (*OUTPUTS, "project", "grading", "chapters", *CHECKS, "tests/notebooks/*"),
     "pillars_engine": (*OUTPUTS, "tests/platforms/*", "notebooks/05-*", *SHARED),
     "platforms": (*OUTPUTS, "tests/platforms/*", "tests/clients/kernel/*", "notebooks/0[156]-*", *SHARED),
-    "release": (*OUTPUTS, "publishing", "tests/release/*", "notebooks/00-*"),
-    # tests/api and tests/ci
+    "release": (*OUTPUTS, "publishing", "tests/release/*", "notebooks/00-*", "CHANGELOG.md"),
+    # tests/ci
     "test_jobs": ("tests", ".github/*", "notebooks/[0-9]*", "notebooks/shared/*"),
-    "test_surface": (),
     # tests/clients/browser
     **dict.fromkeys(
         ["test_browser", "test_notebook", "test_queue_picture", "test_run_picture"],

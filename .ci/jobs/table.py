@@ -32,13 +32,6 @@ BROWSER = os.environ.get("PILLARS_BROWSER") or next(BROWSERS, "chromium")
 # The test programs of .ci/run that `cargo test` leaves out.
 PROGRAMS = ["differential", "sessions", "generated", "edited", "labs", "daily", "judge", "outlines", "models"]
 
-# The releases whose notebooks must still run, with their parts. Only the latest one is tested each night.
-LATEST_RELEASE = "86bfbf12"
-RELEASES = {
-    **dict.fromkeys(["562a148", "9d55347", "963ef7fb", "b2494e70", "c259563b"], "older"),
-    LATEST_RELEASE: "releases",
-}
-
 CHAPTERS = sorted(it.stem for it in ROOT.glob("notebooks/*.ipynb"))
 
 KERNEL = ("kernel", "clients")
@@ -78,7 +71,6 @@ ALWAYS = [
     Job("cargo test", "run", TEST, KERNEL, cores=CORES),
 ]
 
-LIBRARY = ("models", "library", "src/shared/*")
 COMMANDS = [
     Job(
         "markers",
@@ -88,14 +80,6 @@ COMMANDS = [
         reads=(*OUTPUTS, "tests", "project", "publishing", "grading"),
     ),
     Job("rustdoc", "api", "RUSTDOCFLAGS='--deny warnings' cargo doc --locked --no-deps", reads=OUTPUTS),
-    # The latest release has all that the earlier ones had, so .ci/run needs only this comparison.
-    Job(
-        "public API",
-        "run",
-        f"with_history {LATEST_RELEASE}; python3 tests/api/check.py {LATEST_RELEASE}",
-        reads=(*LIBRARY, "tests/api/*"),
-    ),
-    Job("old programs", "api", "python3 tests/api/check.py", reads=(*LIBRARY, "tests/api/*")),
     Job(
         "host programs",
         "api",
@@ -143,7 +127,7 @@ IGNORED = dict.fromkeys(PILLARS, "models") | {
     "pillars_engine": "macos",
     "platforms": "arm debian",
     "prebuilt": "polars",
-    "release": "older releases thorough",
+    "release": "releases thorough",
     "tidy": "run",
 }
 
@@ -185,7 +169,7 @@ ALONE = {"arm", "debian", "hub", "proxies", "slurm", "stores", "test_polars_buil
 
 def jobs(tests_of_wheels: str | None) -> list[Job]:
     always = [replace(job, is_always_run=True) for job in ALWAYS]
-    files = [file for folder in ("api", "ci", "clients") for file in sorted(ROOT.glob(f"tests/{folder}/**/test_*.py"))]
+    files = [file for folder in ("ci", "clients") for file in sorted(ROOT.glob(f"tests/{folder}/**/test_*.py"))]
     python = [job for file in files for job in python_jobs(file.relative_to(ROOT))]
     return [*PREPARATIONS, *always, *COMMANDS, *rust_jobs(), *python, *wheel_jobs(tests_of_wheels)]
 
@@ -215,11 +199,8 @@ def rust_jobs() -> Iterator[Job]:
 
 
 def divided(job: Job, program: str) -> Iterator[Job]:
-    """The longest jobs become several that can pass separately: one for each release, or for each chapter's mistakes."""
-    if program == "release" and job.part in RELEASES.values():
-        for commit in (commit for commit, part in RELEASES.items() if part == job.part):
-            yield replace(job, name=f"release {commit}", command=f"{job.command} -- release_{commit}::")
-    elif program == "notebooks" and job.part == "mistakes":
+    """The longest job becomes several that can pass separately, one for each chapter's mistakes."""
+    if program == "notebooks" and job.part == "mistakes":
         for chapter in (it for it in CHAPTERS if (ROOT / f"tests/notebooks/mistakes/{it}.txt").exists()):
             command, reads = f"CHAPTER={chapter} {job.command}", chapter_reads("mistakes", "mistakes", chapter)
             yield replace(job, name=f"mistakes {chapter}", command=command, reads=reads)

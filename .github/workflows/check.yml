@@ -16,7 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          # The public API is compared with that of the latest release.
+          # Some tests update the copies of earlier releases.
           fetch-depth: 0
       - uses: actions/cache/restore@v5
         id: cache

@@ -101,12 +101,12 @@ fn a_saved_run_is_named_as_a_shell_reads_it_and_another_file_gets_one_sentence()
 }
 
 #[test]
-fn cells_that_are_left_out_are_named() {
+fn a_notebook_is_judged_by_the_definitions_that_a_run_leaves() {
     let dir = scratch("judged-notebook");
     for (code, status, words) in [
         ("fn solution() -> Lab { Lab(7) }", 0, "at cell 1 of lab.ipynb, line 11"),
-        ("fn solution() -> Lab { Lab(7 }", 1, "lab.ipynb has a syntax error"),
-        ("fn solution() -> Lab { Lab(7) }\nsolution();", 1, "because it has statements"),
+        ("fn solution() -> Lab { Lab(7 }", 1, "is not loaded, because it has a syntax error"),
+        ("fn solution() -> Lab { Lab(7) }\nsolution();", 0, "at cell 1 of lab.ipynb"),
     ] {
         let ran = judge(&dir, "lab.ipynb", &notebook_of(&[LAB, code])).output().unwrap();
         let said = shown(&ran).replace("step\n", "");

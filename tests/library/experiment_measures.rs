@@ -172,7 +172,9 @@ fn the_latencies_are_those_of_m_m_1_and_are_drawn() {
     }
 
     let hasty = served(&loaded(0.5).service(Distribution::exponential(1.0)).timeout(4.0));
-    assert!(hasty.latency_tail("").bundle().text("text/html").unwrap().contains("got no answer"));
+    assert!(
+        hasty.latency_tail("").bundle().text("text/html").unwrap().contains("% without a response")
+    );
 }
 
 #[test]
@@ -276,13 +278,14 @@ fn a_difference_needs_the_same_number_of_runs() {
 #[test]
 fn tables_of_results_show_availability_and_latency() {
     let steady = loaded(0.1).service(Distribution::deterministic(0.25));
-    let (up, down) = (served(&steady), served(&steady.clone().crash(0, 500.0..1000.0)));
+    let (up, down) = (served(&steady), served(&steady.clone().crash(0, 700.0..1000.0)));
     let table = surveys(&[("up", &up), ("down", &down)], &[]);
     assert!(
         table.column("availability")[0] == 1.0
-            && is_near(table.column("availability")[1], 0.5, 0.05)
+            && is_near(table.column("availability")[1], 0.7, 0.05)
     );
     assert!(is_near(table.column("median latency (ms)")[1], 0.25, 1e-9));
+    assert!(table.column("p99 latency (ms)")[1].is_infinite());
 
     let words = plain(&down);
     for column in
@@ -291,7 +294,7 @@ fn tables_of_results_show_availability_and_latency() {
         assert!(words.lines().skip(1).any(|line| line.contains(column)), "{words}");
     }
     // Results without answers, or without requests, can end a cell too.
-    assert!(!plain(served(&steady.crash(0, 0.0..1000.0))).contains("median latency"));
+    assert!(plain(served(&steady.crash(0, 0.0..1000.0))).contains('∞'));
     assert!(!plain(served(&loaded(1e-9))).contains("median latency"));
 }
 

@@ -72,6 +72,9 @@ fn waiting_clients_measure_the_availability_that_a_fixed_rate_gives() {
         three().partition(apart, 1000.0..2000.0).clients(9).think(0.0),
         three().isolate(0, 500.0..2500.0),
         three().isolate(0, 0.0..3000.0),
+        three().crash(0, 0.0..3000.0),
+        three().crash(0, 500.0..2500.0).think(0.0),
+        (0..3).fold(three(), |it, node| it.crash(node, 1000.0..2000.0)),
         three().loss(0.2),
     ];
     for (at, closed) in scenarios.into_iter().enumerate() {

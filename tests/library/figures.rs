@@ -201,7 +201,7 @@ fn the_legend_names_an_outcome_only_if_some_panel_has_it() {
 fn a_plot_that_has_only_gaps_says_why() {
     let results = quiet(1000.0).crash(0, 0.0..900.0).survey(Abd::new, 2).over_time(200.0);
     let says_why = |node| {
-        svg(&results.nodes(&[node]).during(0.0..800.0).latency_chart("")).contains("has a gap")
+        svg(&results.nodes(&[node]).during(0.0..800.0).latency_chart("")).contains("is infinite")
     };
     assert_eq!([0, 1].map(says_why), [true, false]);
 }

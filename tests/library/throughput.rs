@@ -60,6 +60,7 @@ fn stores_that_answer_at_once() {
 }
 
 /// A write costs an accept, an acknowledgement and a decision for each of four followers. Four in five are forwarded.
+/// The writes that wait for the first leader share their messages.
 #[test]
 fn distance_does_not_multiply_the_messages_of_multi_paxos() {
     let fixed = [1.0, 30.0, 80.0].map(Distribution::deterministic);
@@ -71,7 +72,7 @@ fn distance_does_not_multiply_the_messages_of_multi_paxos() {
             .timeout(2_000.0)
             .until(5_000.0);
         let found = scenario.survey(|node| MultiPaxos::new(node).timing(20.0, 1_000.0), 2);
-        assert!((12.8..14.0).contains(&found.messages().mean), "{distance}: {}", found.messages());
+        assert!((12.5..14.0).contains(&found.messages().mean), "{distance}: {}", found.messages());
     }
 }
 

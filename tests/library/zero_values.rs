@@ -3,7 +3,7 @@
 use crate::precision::Precision as _;
 use crate::said::said;
 use pillars::prelude::*;
-use pillars::tools::doubt::{Cause, with_doubts};
+use pillars::tools::doubt::with_doubts;
 
 const TRIALS: Trials = Trials::new(8, 4_000);
 
@@ -33,8 +33,8 @@ fn time_passes_although_a_node_refuses_at_once() {
         let runs = scenario.survey(Abd::new, 4);
         // The client of node 0 tries once in each timeout of 200 ms.
         assert_eq!(runs.over_time(100.0).nodes(&[0]).total().refused, 4 * 5);
-        let (_, doubts) = with_doubts(|| runs.availability(&[0, 1, 2]));
-        assert_eq!(Vec::from_iter(doubts.iter().map(|it| it.cause)), [Cause::NeverSent]);
+        let (share, doubts) = with_doubts(|| runs.availability(&[0, 1, 2]));
+        assert!((share.mean - 2.0 / 3.0).abs() < 0.03 && doubts.is_empty(), "{share}, {doubts:?}");
     }
 }
 

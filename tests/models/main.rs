@@ -2,6 +2,7 @@
 
 mod precision;
 mod said;
+mod units;
 
 mod calibration;
 mod doubts;

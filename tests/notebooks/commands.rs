@@ -115,7 +115,7 @@ fn a_run_says_which_points_it_reuses_but_the_notebook_does_not() {
         let ran = program.env("FACTOR", factor).output().unwrap();
         (ran.status.success(), String::from_utf8(ran.stderr).unwrap())
     };
-    let reused = |count: &str| format!("reused {count} points from {};", parts.display());
+    let reused = |count: &str| format!("reused {count} points from {}", parts.display());
     let part = ["--index", "0", "--of", "2"];
     let (passed, said) = run("1", &part);
     assert!(passed && !said.contains("points from"), "{said}");
@@ -125,10 +125,71 @@ fn a_run_says_which_points_it_reuses_but_the_notebook_does_not() {
     }
     assert!(!std::fs::read_to_string(&notebook).unwrap().contains("reused"));
     let (passed, said) = run("2", &[]);
-    assert!(!passed && said.contains(&reused("3 of 3")) && said.contains("empty folder"), "{said}");
-    std::fs::remove_dir_all(&parts).unwrap();
-    let (passed, said) = run("2", &[]);
     assert!(passed && !said.contains("points from"), "{said}");
+}
+
+#[test]
+fn saved_points_are_reused_until_a_file_that_they_rest_on_changes() {
+    let dir = scratch("changed-data");
+    std::fs::create_dir(dir.join("logs")).unwrap();
+    let write = |file: &str, text: &str| std::fs::write(dir.join(file), text).unwrap();
+    let cells = [
+        "fn number(file: &str) -> f64 { std::fs::read_to_string(file).map_or(0.0, |it| it.parse().unwrap()) }
+         let early = number(\"early.txt\") + number(\"absent.txt\") + std::fs::read_dir(\"logs\")?.count() as f64;
+         let table = Table::read_csv(\"table.csv\")?.column(\"n\")[0];
+         let included: f64 = include_str!(\"included.txt\").parse()?;",
+        // What a notebook writes is no input.
+        "std::fs::create_dir_all(\"out\")?;
+         Table::new(\"\").numbers(\"n\", &[table]).write_csv(\"out/copy.csv\")?;
+         Chart::new(\"\").save(\"out/chart.svg\")?;",
+        "let first = sweep(\"x\", &[1.0, 2.0])
+             .measured(\"y\", |_| Estimate::of(&[early + table + included + number(\"inner.txt\"); 2]));",
+        "let second = sweep(\"x\", &[1.0]).measured(\"z\", |_| Estimate::of(&[first.at(\"y\", 1.0); 2]));",
+        "println!(\"sum {}.\", second.at(\"z\", 1.0) + number(\"later.txt\"));",
+    ];
+    write("sweep.ipynb", &notebook_of(&cells));
+    ["early.txt", "included.txt", "inner.txt", "later.txt"]
+        .iter()
+        .for_each(|file| write(file, "1"));
+    write("table.csv", "n\n1\n");
+    let run = |more: &[&str]| {
+        let mut program = pillars();
+        program.current_dir(&dir).args([
+            "run",
+            "sweep.ipynb",
+            "--parts",
+            "parts",
+            "--output-dir",
+            "ran",
+        ]);
+        let ran = program.args(more).output().unwrap();
+        assert!(ran.status.success(), "{}", shown(&ran));
+        shown(&ran) + &std::fs::read_to_string(dir.join("ran/sweep.ipynb")).unwrap_or_default()
+    };
+    let expect = |words: [&str; 2]| {
+        let said = run(&[]);
+        assert!(words.iter().all(|it| said.contains(it)), "{words:?} in {said}");
+    };
+    run(&["--index", "0", "--of", "2"]);
+    run(&["--index", "1", "--of", "2"]);
+    expect(["sum 5.", "reused 2 of 3 points"]);
+
+    write("early.txt", "1");
+    write("later.txt", "2");
+    expect(["sum 6.", "reused 3 of 3 points"]);
+    for (sum, (file, text, named)) in (7..).zip([
+        ("early.txt", "2", "early.txt"),
+        ("inner.txt", "2", "inner.txt"),
+        ("table.csv", "n\n2\n", "table.csv"),
+        ("absent.txt", "1", "absent.txt"),
+        ("logs/new.log", "", "logs"),
+    ]) {
+        write(file, text);
+        expect([&format!("sum {sum}."), &format!("because `{named}` has changed")]);
+    }
+    expect(["sum 11.", "reused 3 of 3 points"]);
+    write("included.txt", "2");
+    expect(["sum 12.", ""]);
 }
 
 #[test]

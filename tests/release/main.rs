@@ -1,22 +1,31 @@
-//! What earlier versions offered, and the fuzzers: `.ci/full releases older thorough`.
+//! What the latest release offered, and the fuzzers: `.ci/full releases thorough`.
 //! `wheel/release` runs the Python tests beside this file on the wheels that it has built.
 
 #[path = "../common/mod.rs"]
 mod common;
 
-mod digest;
-mod earlier;
-mod pins;
-mod release_562a148;
-mod release_86bfbf12;
-mod release_963ef7fb;
-mod release_9d55347;
-mod release_b2494e70;
-mod release_c259563b;
+mod latest;
+mod stored;
 
+use common::notebooks::read_notebook;
 use common::shown;
 use std::path::Path;
 use std::process::Command;
+
+fn passes(command: &mut Command) -> String {
+    let ran = command.output().unwrap();
+    assert!(ran.status.success(), "{command:?}: {}", shown(&ran));
+    shown(&ran)
+}
+
+/// Gives a notebook the current versions, which `check` compares too.
+fn record_current_versions(path: &Path) {
+    let current =
+        read_notebook(&Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/00-pillars.ipynb"));
+    let mut notebook = read_notebook(path);
+    notebook["metadata"]["pillars"] = current["metadata"]["pillars"].clone();
+    std::fs::write(path, notebook.to_string()).unwrap();
+}
 
 /// The fuzzers are a workspace of their own, so no other test compiles them.
 #[test]
@@ -25,7 +34,6 @@ fn the_fuzzers_compile_and_find_nothing_in_ten_seconds() {
     for target in ["wire", "notebook", "tables"] {
         let mut fuzz = Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz/run"));
         pillars_prebuild::forget_outer(&mut fuzz);
-        let ran = fuzz.args([target, "10"]).output().unwrap();
-        assert!(ran.status.success(), "{}", shown(&ran));
+        passes(fuzz.args([target, "10"]));
     }
 }

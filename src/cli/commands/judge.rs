@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, anyhow, bail};
 use clap::Args;
-use pillars_engine::left_out;
 use pillars_unix::{SignalKind, signals};
 use serde_json::Value;
 
@@ -25,8 +24,8 @@ const SAVED: &str = "text/x-pillars-run";
 
 /// Judge the solution of a lab
 ///
-/// FILE is a Rust file or a notebook that defines `fn solution() -> Lab`. That function must return within 20 seconds. Cells
-/// of a notebook that contain statements or a syntax error are left out.
+/// FILE is a Rust file or a notebook that defines `fn solution() -> Lab`. That function must return within 20 seconds. Of a
+/// notebook, the judge takes the definitions that a run of it leaves, and runs none of its statements.
 ///
 /// The report goes to standard output. It includes a transcript of the first failing run, in which each step is followed by
 /// what its handler printed. The exit status is 0 if the solution passes, 130 after Ctrl-C, and 1 if the solution fails,
@@ -137,19 +136,6 @@ impl Judge {
     /// Loads the solution, and returns the result of `code`.
     async fn judge(&self, session: &mut Session, name: &str, code: &str) -> Result<Value> {
         let shown = self.file.display();
-        for cell in left_out(&self.file) {
-            if cell.has_errors {
-                told!(
-                    "pillars: {} has a syntax error and is left out; run that cell to see the error",
-                    cell.cell
-                );
-            } else if cell.names.iter().any(|name| name == "solution") {
-                told!(
-                    "pillars: {} is left out, because it has statements; move them to another cell than `solution`",
-                    cell.cell
-                );
-            }
-        }
         let loaded = execute(session, &format!(":load \"{name}\""), self.timeout).await?;
         loaded.map_err(|stop| stop.explained(&format!("{shown} cannot be loaded")))?;
         match execute(session, "drop(solution());", CALL.min(self.timeout)).await? {

@@ -46,8 +46,8 @@ impl Share {
     }
 }
 
-/// A sentence for each folder from which sweeps have reused points. Each of the `notes` is `REUSED MISSING FOLDER/SERIES`
-/// and a zero byte.
+/// A sentence for each folder from which sweeps have reused points, and for each input that has outdated some. Each of the
+/// `notes` is `REUSED MISSING FOLDER/SERIES` or `changed PATH`, and a zero byte.
 pub fn reuse(notes: &str) -> Vec<String> {
     let mut seen = BTreeSet::new();
     let mut folders: BTreeMap<&Path, (usize, usize)> = BTreeMap::new();
@@ -61,13 +61,18 @@ pub fn reuse(notes: &str) -> Vec<String> {
     folders.retain(|_, (reused, _)| *reused > 0);
     let sentence = |(folder, (reused, all)): (&Path, (usize, usize))| {
         format!(
-            "reused {reused} of {all} {} from {}; if a file or an environment variable that cells read has changed, \
-             measure again with an empty folder for --parts",
+            "reused {reused} of {all} {} from {}",
             if all == 1 { "point" } else { "points" },
             folder.display()
         )
     };
-    folders.into_iter().map(sentence).collect()
+    let changed =
+        BTreeSet::from_iter(notes.split('\0').filter_map(|it| it.strip_prefix("changed ")));
+    let outdated = changed.into_iter().map(|path| {
+        let path = if path.is_empty() { "." } else { path };
+        format!("saved points were measured again, because `{path}` has changed")
+    });
+    folders.into_iter().map(sentence).chain(outdated).collect()
 }
 
 fn note(text: &str) -> Option<(usize, usize, &Path)> {
@@ -95,8 +100,7 @@ mod tests {
     #[test]
     fn points_count_as_reused_if_an_earlier_run_has_measured_them() {
         let told = |notes: &[&str]| {
-            let sentences = reuse(&notes.iter().flat_map(|note| [*note, "\0"]).collect::<String>());
-            sentences.iter().map(|it| it.split(';').next().unwrap().to_owned()).collect::<Vec<_>>()
+            reuse(&notes.iter().flat_map(|note| [*note, "\0"]).collect::<String>())
         };
         assert!(told(&[]).is_empty());
         assert!(told(&["0 5 /parts/a", "5 0 /parts/a"]).is_empty());

@@ -26,21 +26,21 @@ use crate::assistant::{self, RustAssistant};
 use crate::compiler::{Compile as _, Compiler, Failure, QUICK};
 use crate::diagnostics::explained_code;
 use crate::ensure_library;
+use crate::external;
 use crate::interrupt::{Handle, Stopper, as_interrupted};
 use crate::language::language;
 use crate::library::memory;
 use crate::library::{Toolchain, source_root};
 use crate::lines::Lines;
+use crate::loading;
 use crate::optimiser::Optimiser;
 use crate::parse::{Split, habits, has_word};
 use crate::prepare::{Prepared, Unprepared, prepare};
 use crate::process::Child;
-use crate::read::read;
 use crate::recovery::log::{Log, Replay};
 use crate::session::SessionState;
 use crate::statements::Program;
 use crate::types::Types;
-pub use load::{LeftOut, left_out, with_loaded};
 use notices::Notices;
 use pillars_jupyter::{
     Assistant, Cell, CellError, CellId, CellIo, CellNumber, CommMessage, Interpreter, Interrupter,
@@ -89,7 +89,8 @@ pub struct Rust {
     cell_number: CellNumber,
     /// How many programs have been run.
     runs: u64,
-    /// A hash of everything that determines a cell's result: the library, all cells so far and the user's own crates.
+    /// A hash of everything that determines a cell's result: the library, all cells so far, what they include, and the user's
+    /// own crates.
     origin: String,
     /// The error code of the latest compiler error, for `:explain`.
     latest_error: Option<String>,
@@ -207,7 +208,8 @@ impl Rust {
         self.start(Some(io))?;
         let folder = self.session.settings.folder.clone();
         let expanded = self.started.as_ref().and_then(|started| {
-            let split = |writes: load::WritesItems| load::split_again(parts, cell, &folder, writes);
+            let split =
+                |writes: loading::WritesItems| loading::split_again(parts, cell, &folder, writes);
             self.session.definitions.with_expansions(parts, &started.compiler, split)
         });
         if parts.statements.is_some() || parts.tail.is_some() {
@@ -286,8 +288,9 @@ impl Rust {
         self.start(Some(io))?;
         let Some(started) = &self.started else { return Err(not_started()) };
         let compiler = started.compiler.clone();
-        self.origin =
-            compiler.origin(&[&self.origin, &cell.code, &self.session.definitions.deps.sources()]);
+        let (crates, inputs) =
+            (self.session.definitions.deps.sources(), external::inputs(&cell.code));
+        self.origin = compiler.origin(&[&self.origin, &cell.code, &crates, &inputs]);
         self.session.run = self.runs + 1;
         let prepared = self.prepare_with_polars_if_needed(parts, cell, &compiler, io);
         if let Some(complaint) = compiler.complaint() {
@@ -310,13 +313,6 @@ impl Rust {
             fresh.retain(|name, _| !stale.contains(name));
             self.session.definitions.resets(parts, &fresh).iter().for_each(|it| io.stderr(it));
         }
-    }
-
-    /// Parses a cell, with the definitions that it loads.
-    fn read(&self, cell: &Cell) -> (Split, Cell) {
-        let (parts, cell) = read(cell, &self.session);
-        let writes_items = |name: &str| self.session.definitions.macro_writes_items(name);
-        load::with_loaded(parts, cell, &self.session.settings.folder, &writes_items)
     }
 
     /// A failure that leaves the notebook as it is.
@@ -365,7 +361,8 @@ impl Rust {
         cell: &Cell,
         io: &dyn CellIo,
     ) -> Option<Program> {
-        let Prepared { session, mut notes, plan } = prepared;
+        let Prepared { session, mut notes, left_out, plan } = prepared;
+        left_out.iter().for_each(|sentence| io.stderr(&format!("{sentence}\n")));
         self.texts.insert(cell.number, cell.code.as_str().into());
         self.session = session;
         match plan.waiting {
@@ -436,7 +433,8 @@ impl Interpreter for Rust {
         self.cell_number = cell.number;
         self.session.settings.folder = self.surroundings().folder;
         self.reload();
-        let (source, (parts, cell)) = (&cell.code, &self.read(cell));
+        let (source, (parts, cell, left_out)) = (&cell.code, &self.read(cell));
+        left_out.iter().for_each(|sentence| io.stderr(&format!("{sentence}\n")));
         let ended = self.run_cell(parts, cell, source, io).and_then(|()| self.run_tests(parts, io));
         if let Err(error) = &ended {
             self.ended_early(parts, cell, error);

@@ -3,7 +3,7 @@
 mod library;
 
 use crate::parse::{MethodCall, has_word, words};
-pub use library::{EXTENSIBLE, Extensible, LIBRARY_DATA, LIBRARY_INSTANCES};
+pub use library::{EXTENSIBLE, Extensible, LIBRARY_CODE, LIBRARY_DATA, LIBRARY_INSTANCES};
 
 /// A kind of guard: a value that holds a lock, or a borrow of a `RefCell`.
 pub struct Guard {

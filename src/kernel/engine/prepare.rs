@@ -23,6 +23,7 @@
 //! | the cell changes a variable that has many borrowers | `statements/layout.rs` |
 //! | the cell uses something that no cell above it defines | `session/notebook/rerun.rs` |
 //! | definitions of other cells use what has changed, or do not compile with it | `definitions/fit.rs` |
+//! | the last definitions of a loaded notebook do not compile together | `loading/in_turn.rs` |
 //! | the cell has an error, and is compiled as the user wrote it for the error message | `statements/rejection.rs`, `definitions/needs.rs`, `syntax.rs` |
 //! | a macro call at the top level may expand to definitions; `:timing` does not count this run | `definitions/expansion.rs` |
 //! | the code needs an older edition of Rust | `compiler/edition.rs` |
@@ -45,6 +46,7 @@ use crate::compiler::Compiler;
 use crate::errors::{Refusal, refusal};
 use crate::guards::end_guards;
 use crate::language::quoted;
+use crate::loading::in_turn::{self, Defined};
 use crate::parse::{Item, Kind, Split, habits};
 use crate::session::SessionState;
 use crate::session::notebook::{Entry, Inference, Notebook, rerun::Rerun};
@@ -65,6 +67,8 @@ pub struct Prepared {
     pub session: SessionState,
     /// Messages about definitions.
     pub notes: Vec<String>,
+    /// The sentences on loaded cells that do not compile.
+    pub left_out: Vec<String>,
     /// What is to run.
     pub plan: Plan,
 }
@@ -90,6 +94,7 @@ pub fn prepare(
     let mut known = Knowledge {
         rerun: entry.rerun(parts, session),
         notes: vec![],
+        left_out: vec![],
         settling: None,
         is_mismatch: false,
     };
@@ -139,6 +144,7 @@ struct Knowledge {
     rerun: Rerun,
     /// The messages about its definitions, and its steps, once the definitions have compiled.
     notes: Vec<String>,
+    left_out: Vec<String>,
     settling: Option<Settling>,
     /// Whether it has been rejected because two types do not fit.
     is_mismatch: bool,
@@ -193,13 +199,13 @@ impl Knowledge {
     /// The session with the cell's definitions.
     fn define(&mut self, job: Job, before: &SessionState) -> Result<SessionState, Refusal> {
         let (Job { parts, cell, compiler, .. }, replacing) = (job, &self.rerun.replacing);
-        let defined = before.definitions.with(parts, cell.number, replacing, compiler);
-        let (definitions, notes) = defined.map_err(|refused| {
+        let defined = in_turn::define(parts, cell, replacing, before, compiler);
+        let Defined { definitions, notes, left_out } = defined.map_err(|refused| {
             let mut variables = before.names();
             variables.extend(parts.bindings.iter().map(|binding| binding.name.clone()));
             refusal(refused, cell, before, &variables)
         })?;
-        self.notes = notes;
+        (self.notes, self.left_out) = (notes, left_out);
         let (variables, _) = definitions.newest(&before.variables);
         let mut session = SessionState { definitions, ..before.clone() };
         let has_changed = !parts.items.is_empty() || !replacing.leftovers.is_empty();
@@ -224,7 +230,7 @@ impl Knowledge {
         let mut notes = std::mem::take(&mut self.notes);
         notes.extend(job.parts.runs_main.then(|| RUNS_MAIN.to_owned()));
         notes.extend(plan.program.iter().flat_map(|program| program.warnings.clone()));
-        Prepared { session, notes, plan }
+        Prepared { session, notes, left_out: std::mem::take(&mut self.left_out), plan }
     }
 }
 

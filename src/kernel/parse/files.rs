@@ -56,6 +56,26 @@ impl Reading {
     }
 }
 
+/// The paths of the files that the code includes.
+pub fn included_files(code: &str) -> Vec<String> {
+    let path = |node: SyntaxNode| Some(Reading::of(&node)?.path.value().ok()?.into_owned());
+    parse(code).1.syntax_node().descendants().filter_map(path).collect()
+}
+
+/// The environment variables that the code reads by their names, as in `env::var("SEED")` or `env!("SEED")`.
+pub fn named_variables(code: &str) -> Vec<String> {
+    let all =
+        parse(code).1.syntax_node().descendants_with_tokens().filter_map(|it| it.into_token());
+    let tokens =
+        Vec::from_iter(all.filter(|token| !token.kind().is_trivia() && token.text() != "!"));
+    let name = |call: &[SyntaxToken]| {
+        let reads = ["var", "var_os", "env", "option_env"].contains(&call[0].text())
+            && call[1].text() == "(";
+        Some(ast::String::cast(call[2].clone()).filter(|_| reads)?.value().ok()?.into_owned())
+    };
+    tokens.windows(3).filter_map(name).collect()
+}
+
 /// The edit for a [`Reading`], if its path is relative.
 pub(crate) fn included(node: &SyntaxNode, folder: &Path) -> Option<(TextRange, String)> {
     let path = Reading::of(node)?.path;

@@ -170,6 +170,15 @@ fn expansion(probe: &ast::Fn) -> Option<Expansion> {
     is_of_use.then_some(Expansion::Items(Kind::MacroCall, public))
 }
 
+/// Whether the last macro of this name among some definitions writes definitions; `None` if there is no such macro.
+pub fn writes_items<'a>(items: impl Iterator<Item = &'a Item>, name: &str) -> Option<bool> {
+    let is_it =
+        |item: &&Item| item.kind == Kind::Macro && item.name().is_some_and(|own| own == name);
+    let rules = items.filter(is_it).last()?;
+    // The parser decides this for a macro of the same cell.
+    Some(super::split(&format!("{}\n{name}!();", rules.piece.text)).items.len() > 1)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -54,6 +54,11 @@ impl Joined {
         Ok(joined)
     }
 
+    /// The text, with the modules written out.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
     /// Takes the text apart. Each definition knows the origin of its lines.
     pub fn split(&self, writes_items: &dyn Fn(&str) -> Option<bool>) -> Split {
         let mut split = split_with(&self.text, writes_items);

@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 use std::error::Error;
 use std::sync::Arc;
 
-/// The key of the metadata that a file has if some of its points are in doubt.
-const DOUBTS: &str = "pillars.doubts";
+/// The texts in a file's metadata, by their keys.
+type Metadata = BTreeMap<String, String>;
 
 /// Columns by name, with the bits of their floats.
 type Columns = BTreeMap<String, Vec<u64>>;
@@ -23,7 +23,7 @@ type Columns = BTreeMap<String, Vec<u64>>;
 /// A name, whether the column has counts, and those or else the bits of its floats.
 type Column = (String, bool, Vec<u64>);
 
-/// With `write`, makes a file of the JSON `[columns, doubts]`. With `read`, makes such JSON of a file. Floats are given by
+/// With `write`, makes a file of the JSON `[columns, metadata]`. With `read`, makes such JSON of a file. Floats are given by
 /// their bits, because JSON has no infinity.
 ///
 /// # Errors
@@ -32,8 +32,8 @@ type Column = (String, bool, Vec<u64>);
 pub fn convert(direction: &str, input: Vec<u8>) -> Result<Vec<u8>, Box<dyn Error>> {
     match direction {
         "write" => {
-            let (columns, doubts): (Vec<Column>, _) = serde_json::from_slice(&input)?;
-            Ok(write(&columns, doubts)?)
+            let (columns, metadata): (Vec<Column>, _) = serde_json::from_slice(&input)?;
+            Ok(write(&columns, metadata)?)
         }
         "read" => Ok(serde_json::to_vec(&read(input)?)?),
         _ => Err("the argument must be `write` or `read`".into()),
@@ -41,7 +41,8 @@ pub fn convert(direction: &str, input: Vec<u8>) -> Result<Vec<u8>, Box<dyn Error
 }
 
 /// The same columns always give the same bytes.
-fn write(columns: &[Column], doubts: Option<String>) -> Result<Vec<u8>> {
+fn write(columns: &[Column], metadata: Metadata) -> Result<Vec<u8>> {
+    let metadata = Vec::from_iter(metadata.into_iter().map(|(key, text)| KeyValue::new(key, text)));
     let fields = columns.iter().map(|(name, counts, _)| field(name, *counts).map(Arc::new));
     let schema = Type::group_type_builder("sweep").with_fields(fields.collect::<Result<_>>()?);
     // Do not compress, because the bytes would then depend on the version of the compressor.
@@ -50,7 +51,7 @@ fn write(columns: &[Column], doubts: Option<String>) -> Result<Vec<u8>> {
         .set_dictionary_enabled(false)
         .set_statistics_enabled(EnabledStatistics::None)
         .set_created_by("pillars".to_owned())
-        .set_key_value_metadata(doubts.map(|text| vec![KeyValue::new(DOUBTS.to_owned(), text)]))
+        .set_key_value_metadata(Some(metadata).filter(|all| !all.is_empty()))
         .build();
 
     let mut writer =
@@ -87,8 +88,8 @@ fn field(name: &str, has_counts: bool) -> Result<Type> {
         .build()
 }
 
-/// Reads the columns that have a number in each row, by name, and the doubts.
-fn read(file: Vec<u8>) -> Result<(Columns, Option<String>)> {
+/// Reads the columns that have a number in each row, by name, and the metadata.
+fn read(file: Vec<u8>) -> Result<(Columns, Metadata)> {
     let reader = SerializedFileReader::new(bytes::Bytes::from(file))?;
     let (mut columns, mut rows) = (Columns::new(), 0);
     for row in reader.get_row_iter(None)? {
@@ -106,6 +107,6 @@ fn read(file: Vec<u8>) -> Result<(Columns, Option<String>)> {
         rows += 1;
     }
     columns.retain(|_, numbers| numbers.len() == rows);
-    let mut metadata = reader.metadata().file_metadata().key_value_metadata().into_iter().flatten();
-    Ok((columns, metadata.find(|it| it.key == DOUBTS).and_then(|it| it.value.clone())))
+    let metadata = reader.metadata().file_metadata().key_value_metadata().into_iter().flatten();
+    Ok((columns, metadata.filter_map(|it| Some((it.key.clone(), it.value.clone()?))).collect()))
 }

@@ -21,7 +21,11 @@ pub fn password(prompt: &str) -> String {
 /// Sends the question and waits for the answer.
 pub(crate) fn ask(prompt: &str, password: bool) -> Answer {
     display::send(&Message::Ask { prompt: prompt.to_owned(), password });
-    requests::answer()
+    let answer = requests::answer();
+    if let (Answer::Line(line), false) = (&answer, password) {
+        crate::inputs::note_answer(prompt, line);
+    }
+    answer
 }
 
 fn answer(prompt: &str, password: bool) -> String {

@@ -100,6 +100,9 @@ mod hash_keys;
 #[path = "runtime/hashing.rs"]
 mod hashing;
 #[cfg(unix)]
+#[path = "runtime/inputs.rs"]
+mod inputs;
+#[cfg(unix)]
 #[doc(hidden)]
 #[path = "runtime/print_macros.rs"]
 pub mod print_macros;

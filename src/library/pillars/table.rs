@@ -4,6 +4,7 @@ mod column;
 mod files;
 mod grid;
 mod logs;
+mod named_unit;
 mod requests;
 mod rows;
 mod summary;
@@ -48,6 +49,8 @@ pub struct Table {
     resolution: Option<f64>,
     /// Whether `read_log` has made the columns, so that their units and meanings are known.
     is_log: bool,
+    /// The column that `over_time` has converted to seconds, whatever unit its name states.
+    in_seconds: Option<String>,
 }
 
 /// The number of rows shown by default.
@@ -94,6 +97,7 @@ impl Table {
             notes: vec![],
             resolution: None,
             is_log: false,
+            in_seconds: None,
         }
     }
 

@@ -16,12 +16,21 @@ use std::sync::atomic::{AtomicI32, Ordering::Relaxed};
 /// What a call is about to do outside of the process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect<'a> {
-    /// It reads a file or a folder.
-    Read,
+    /// It reads something about a file or a folder.
+    Read(Aspect, &'a Path),
     /// It creates, overwrites or removes what is at this path.
     Write(&'a Path),
     /// It changes a file in another way, uses a socket, or starts a program.
     Other,
+}
+
+/// What a call reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Aspect {
+    /// The bytes of a file, or the names in a folder.
+    Content,
+    /// Whether the path exists, and what is there.
+    Status,
 }
 
 /// What the stand-ins call.
@@ -55,15 +64,14 @@ stand_ins! {
     if OBSERVER.get().is_some();
 
     // Paths.
-    open open64 __open_2 __open64_2: [path, flags, ..] => uses(path, is_for_writing(flags));
+    open open64 __open_2 __open64_2: [path, flags, ..] => opens(path, flags);
     openat openat64 __openat_2 __openat64_2: [at, path, flags, ..] => opens_at(at, path, flags);
-    fopen fopen64 freopen freopen64: [path, mode, ..] =>
-        uses(path, text(mode).iter().any(|it| b"wa+".contains(it)));
-    opendir: [path, ..] => uses(path, false);
-    statx: [_, path, ..] => uses(path, false);
-    creat creat64 mkdir remove truncate truncate64 unlink: [path, ..] => uses(path, true);
-    link symlink: [_, path, ..] => uses(path, true);
-    rename: [from, to, ..] => { uses(from, true); uses(to, true) };
+    fopen fopen64 freopen freopen64: [path, mode, ..] => opens(path, flags_of(text(mode)));
+    opendir: [path, ..] => reads(path, Aspect::Content);
+    statx: [_, path, ..] => reads(path, Aspect::Status);
+    creat creat64 mkdir remove truncate truncate64 unlink: [path, ..] => writes(path);
+    link symlink: [_, path, ..] => writes(path);
+    rename: [from, to, ..] => { writes(from); writes(to) };
     linkat mkdirat mkfifo mkfifoat mknod mknodat renameat renameat2 rmdir symlinkat unlinkat
     mkdtemp mkostemp mkostemp64 mkostemps mkostemps64 mkstemp mkstemp64 mkstemps mkstemps64: _ => report(Other);
 
@@ -116,7 +124,7 @@ unsafe fn opens_at(at: usize, path: usize, flags: usize) {
         let is_whole = at as c_int == libc::AT_FDCWD || text(path).starts_with(b"/");
         match is_for_writing(flags) {
             true if !is_whole => report(Other),
-            writes => uses(path, writes),
+            _ => opens(path, flags),
         }
     }
 }
@@ -125,14 +133,46 @@ fn is_for_writing(flags: usize) -> bool {
     flags as c_int & (libc::O_WRONLY | libc::O_RDWR | libc::O_CREAT | libc::O_TRUNC) != 0
 }
 
-/// Reports the use of a path, unless it is a device such as `/dev/null`, or is read to learn about the system.
-unsafe fn uses(path: usize, writes: bool) {
+/// The flags of `open` that correspond to a mode of `fopen`.
+fn flags_of(mode: &[u8]) -> usize {
+    let flags = match (mode.first(), mode.contains(&b'+')) {
+        (Some(b'w'), _) => libc::O_WRONLY | libc::O_TRUNC,
+        (_, true) => libc::O_RDWR,
+        (Some(b'a'), false) => libc::O_WRONLY,
+        _ => libc::O_RDONLY,
+    };
+    flags as usize
+}
+
+/// Reports the opening of a file. One that is updated, as a database is, is both read and written.
+unsafe fn opens(path: usize, flags: usize) {
+    let has = |flag: c_int| flags as c_int & flag != 0;
+    // SAFETY: the caller passes null or a C string.
+    unsafe {
+        if !has(libc::O_WRONLY | libc::O_TRUNC | libc::O_EXCL) {
+            reads(path, Aspect::Content);
+        }
+        if is_for_writing(flags) {
+            writes(path);
+        }
+    }
+}
+
+/// Reports a read, unless it serves to learn about the system.
+unsafe fn reads(path: usize, aspect: Aspect) {
     // SAFETY: the caller passes null or a C string.
     let path = Path::new(OsStr::from_bytes(unsafe { text(path) }));
-    if writes && (!path.starts_with("/dev") || path.starts_with("/dev/shm")) {
+    if path != "" && !path.starts_with("/proc") && !path.starts_with("/sys") {
+        report(Effect::Read(aspect, path));
+    }
+}
+
+/// Reports a write, unless it goes to a device such as `/dev/null`.
+unsafe fn writes(path: usize) {
+    // SAFETY: the caller passes null or a C string.
+    let path = Path::new(OsStr::from_bytes(unsafe { text(path) }));
+    if !path.starts_with("/dev") || path.starts_with("/dev/shm") {
         report(Effect::Write(path));
-    } else if !writes && path != "" && !path.starts_with("/proc") && !path.starts_with("/sys") {
-        report(Effect::Read);
     }
 }
 

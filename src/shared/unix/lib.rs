@@ -49,7 +49,7 @@ mod threads;
 
 pub use copies::{close_all_but, discard_output, fork, go_on_after_fork, wait_for};
 #[cfg(target_os = "linux")]
-pub use effects::{Effect, Observer, thread_label, watch_effects};
+pub use effects::{Aspect, Effect, Observer, thread_label, watch_effects};
 pub use libraries::{Loaded, address_of, load, symbol_at, unbuffer_c_output};
 pub use processes::{Lifeline, Process, children, end_this_with_parent, memory_of, processes};
 pub use redirect::Image;
@@ -104,6 +104,13 @@ pub fn make_executable(path: &Path) -> io::Result<()> {
         || std::fs::metadata(path).is_ok_and(|data| data.permissions().mode() & 0o100 != 0);
     let made = std::fs::set_permissions(path, Permissions::from_mode(0o755));
     made.or_else(|error| if is_one() { Ok(()) } else { Err(error) })
+}
+
+/// A file's device, inode, length and time of change. Unlike the time of modification, no program can set the latter.
+pub type FileVersion = (u64, u64, u64, i64, i64);
+
+pub fn version_of(file: &std::fs::Metadata) -> FileVersion {
+    (file.dev(), file.ino(), file.len(), file.ctime(), file.ctime_nsec())
 }
 
 /// Gives the file at `path` the owner and group of `other`, if that is permitted.

@@ -80,9 +80,9 @@ def test_the_examples_of_the_guide_show_what_it_says(tmp_path):
     page = (ROOT / "docs/experiments.md").read_text("utf-8")
     guide = page.split("\n## Warnings about estimates\n")[1].split("\n## ")[0]
     examples = re.findall(r"```rust\n(.*?)```", guide, re.DOTALL)
-    doubted, taken, rare = executed(written(tmp_path, *examples, TAKEN, RARE))
+    doubted, accepted, taken, rare = executed(written(tmp_path, *examples, TAKEN, RARE))
     assert re.search(r"> \*\*\?\*\* (.*)", guide)[1] in text(doubted)
-    assert "steady" not in text(taken)
+    assert "steady" not in text(accepted) + text(taken)
     assert "4.8e-5" in text(rare)
 
 

@@ -1,11 +1,15 @@
 //! The outage finder: it finds the outages that there are, raises no false alarm, and gives no tick to an empty search.
 
+mod stores;
 mod systems;
 
 use crate::said::said;
 use pillars::experiment::Holds;
 use pillars::prelude::*;
-use systems::{clerk, half_load, monarchy, one_queue, scribe, server, shards, store};
+use systems::{
+    clerk, desk_and_archive, flustered, half_load, monarchy, one_queue, scribe, server, shards,
+    store,
+};
 
 fn retries(count: u32) -> Backoff {
     Backoff::constant(1.0, count)
@@ -190,6 +194,30 @@ fn closed_clients_cause_an_outage_only_if_there_are_enough_of_them() {
     };
     finds(&server().find_outage(&closed(300), 1), "The backlog keeps growing");
     passes(&server().find_outage(&closed(10), 1));
+}
+
+#[test]
+fn a_throughput_that_stays_down_is_an_outage_although_nothing_fails() {
+    let users = Scenario::nodes(1).clients(60).think(100.0).reads(1.0).timeout(500.0);
+    for slowdown in [5.0, 8.0] {
+        finds(&flustered(slowdown).find_outage(&users, 1), "the throughput is");
+    }
+    passes(&flustered(1.0).find_outage(&users, 1));
+}
+
+#[test]
+fn a_storm_behind_one_key_of_many_is_an_outage() {
+    for keys in [20, 60] {
+        // The archive has a load of 0.4, and of 1.6 if each request is sent four times.
+        let scenario = Scenario::nodes(2)
+            .arrivals(Arrivals::poisson(0.02 * keys as f64))
+            .reads(1.0)
+            .keys(keys)
+            .timeout(300.0)
+            .service_at(&[1], Distribution::deterministic(20.0));
+        let search = desk_and_archive().find_outage(&scenario.retries(retries(3)), 1);
+        finds(&search, "The backlog keeps growing");
+    }
 }
 
 #[test]

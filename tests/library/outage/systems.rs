@@ -27,6 +27,13 @@ data! {
 
     /// Never answers again after a restart, if it is fragile.
     struct Shard { is_fragile: bool }
+
+    /// A clerk who needs this many times as long while more than twenty requests are waiting.
+    struct Flustered { slowdown: f64, waiting: VecDeque<Request> }
+
+    /// Answers by itself, except for key 0, which goes to the archive and back.
+    struct Desk;
+    struct Archive;
 }
 
 fn answer<A: Actor<Object = RegisterSpec>>(id: Request, cx: &mut Context<A>) {
@@ -152,6 +159,64 @@ impl Actor for Shard {
     }
 
     fn on_message(&mut self, _: usize, (): (), _: &mut Context<Self>) {}
+}
+
+impl Flustered {
+    fn begin_next(&self, cx: &mut Context<Self>) {
+        cx.set_timer((), if self.waiting.len() > 20 { self.slowdown } else { 1.0 });
+    }
+}
+
+impl Actor for Flustered {
+    type Object = RegisterSpec;
+    type Message = ();
+
+    fn on_request(&mut self, id: Request, _: RegisterCall, cx: &mut Context<Self>) {
+        self.waiting.push_back(id);
+        if self.waiting.len() == 1 {
+            self.begin_next(cx);
+        }
+    }
+
+    fn on_message(&mut self, _: usize, (): (), cx: &mut Context<Self>) {
+        answer(self.waiting.pop_front().unwrap(), cx);
+        if !self.waiting.is_empty() {
+            self.begin_next(cx);
+        }
+    }
+}
+
+impl Actor for Desk {
+    type Object = KeyValueSpec;
+    type Message = Request;
+
+    fn on_request(&mut self, id: Request, call: KeyValueCall, cx: &mut Context<Self>) {
+        match call.key {
+            0 => cx.to_role("archive", id),
+            _ => cx.reply(id, RegisterReply::Value(None)),
+        }
+    }
+
+    fn on_message(&mut self, _: usize, id: Request, cx: &mut Context<Self>) {
+        cx.reply(id, RegisterReply::Value(None));
+    }
+}
+
+impl Actor for Archive {
+    type Object = KeyValueSpec;
+    type Message = Request;
+
+    fn on_message(&mut self, from: usize, id: Request, cx: &mut Context<Self>) {
+        cx.send(from, id);
+    }
+}
+
+pub fn flustered(slowdown: f64) -> System<RegisterSpec> {
+    System::of(1, move |_| Flustered { slowdown, waiting: VecDeque::new() })
+}
+
+pub fn desk_and_archive() -> System<KeyValueSpec> {
+    System::new().role("desk", 1, |_| Desk).role("archive", 1, |_| Archive)
 }
 
 pub fn server() -> System<RegisterSpec> {

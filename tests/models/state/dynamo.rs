@@ -20,7 +20,7 @@ fn a_read_returns_the_newest_version_and_repairs_the_nodes_that_lack_it() {
         }
         let step = out.take();
         assert_eq!(step.replies, [(Request::numbered(1), RegisterReply::Value(Some(8)))]);
-        let repair = |node| (node, DynamoMessage::Hand { key: 0, version: new });
+        let repair = |node| (node, DynamoMessage::Hand { versions: vec![(0, new)] });
         assert_eq!(step.sends, repaired.into_iter().map(repair).collect::<Vec<_>>());
     }
 }

@@ -72,6 +72,7 @@ fn a_protocol_that_never_answers_is_surveyed_to_the_end() {
     let silent = || Reader::with(Habit::Silent);
     let survey = Scenario::nodes(3).survey(silent(), 5);
     assert_eq!(survey.availability(&[0, 1, 2]).mean, 0.0);
+    assert!(survey.latency(&[0], 0.5).mean.is_infinite());
     assert_eq!((survey.linearizable().mean, survey.safe().mean), (1.0, 1.0));
     assert!(fuzz(|seed| Nemesis::new(3).run(seed), silent(), 0..50).is_none());
     let run = Scenario::nodes(3).run(silent(), 0);
@@ -158,13 +159,6 @@ fn a_readers_protocol_comes_to_an_end() {
                 drop(patient.run(Reader::with(Habit::Floods), 0));
             }),
             "messages are under way",
-        ),
-        (
-            Box::new(|| {
-                let survey = Scenario::nodes(3).survey(Reader::with(Habit::Silent), 2);
-                _ = survey.latency(&[0], 0.5);
-            }),
-            "fewer than 2 runs have something to measure",
         ),
         (
             Box::new(|| {

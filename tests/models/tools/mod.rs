@@ -23,4 +23,6 @@ mod remedies;
 mod same_runs;
 mod settings;
 mod store;
+mod ties;
 mod visibility;
+mod workloads;

@@ -1,4 +1,4 @@
-//! A seed gives the same run in every version. The digests are those of the last version without shedding in scenarios.
+//! A seed gives the same run in every version. If a digest has to change, the changelog must say so.
 
 use super::journal::journal;
 use pillars_core::{arrivals::Arrivals, backoff::Backoff, latency::Latency};
@@ -64,8 +64,8 @@ fn runs_keep_their_digests() {
         [
             9440987977425225579,
             14892200028391691748,
-            10742059886813284665,
-            6454492612794318822,
+            18056993963275592629,
+            6454493712305947033,
             2232354850334981073,
             2251037904512961841,
             8914162461811030976

@@ -86,7 +86,6 @@ fn the_network_takes_a_mixture() {
     assert!(Estimate::of(&times).precise_error(8.0) < 2.0, "{}", Estimate::of(&times));
 }
 
-/// These methods took only a `Distribution`, and `tests/api/check.py` exempts their signatures.
 #[test]
 fn the_earlier_forms_of_calls_still_compile() {
     let (plain, time) = (Scenario::nodes(2), Distribution::exponential(0.5));

@@ -7,7 +7,7 @@ use pillars_models::data;
 use pillars_models::tools::actor::{Actor, Context, System};
 use pillars_models::tools::cluster::{Request, Scenario, Visibility, Workload};
 use pillars_models::tools::consistency::{
-    ConsistencyChecker, CounterCall, CounterReply, CounterSpec, End, History, Operation,
+    ConsistencyChecker, CounterCall, CounterReply, CounterSpec, End, EventKind, History, Operation,
     RegisterCall, RegisterReply, RegisterSpec, SetCall, SetReply, SetSpec,
 };
 use std::collections::BTreeSet;
@@ -65,14 +65,12 @@ fn check_delays<O: Workload>(
     let all = history.operations();
     for spread in Visibility::observed::<O>(history).unwrap().updates {
         let update = &all[spread.operation];
-        let missing = all.iter().filter(|read| precedes(update, read) && misses(read, update));
-        let last_miss = missing.map(|read| read.invoked).reduce(f64::max);
-        let is_confirmed = all.iter().any(|read| {
-            is_whole_read(&read.call)
-                && read.reply().is_some()
-                && last_miss.map_or(read.invoked >= update.ended, |miss| read.invoked > miss)
+        // The operations are in the order of their starts.
+        let last_miss = all.iter().rposition(|read| precedes(update, read) && misses(read, update));
+        let is_confirmed = all[last_miss.map_or(0, |at| at + 1)..].iter().any(|read| {
+            is_whole_read(&read.call) && read.reply().is_some() && precedes(update, read)
         });
-        let delay = last_miss.map_or(0.0, |miss| miss - update.ended);
+        let delay = last_miss.map_or(0.0, |at| all[at].invoked - update.ended);
         assert_eq!(spread.delay, if is_confirmed { delay } else { f64::INFINITY }, "{all:#?}");
     }
 }
@@ -108,9 +106,11 @@ fn a_counters_read_misses_the_latest_additions() {
         let is_read = |call: &CounterCall| *call == CounterCall::Read;
         check_delays::<CounterSpec>(&history, is_read, |read, update| {
             let Some(&CounterReply::Value(value)) = read.reply() else { return false };
-            let mut order = Vec::from_iter(additions().filter(|it| it.reply().is_some()));
-            order.sort_by(|a, b| a.ended.total_cmp(&b.ended));
-            let rank = order.iter().position(|it| it.process == update.process).unwrap();
+            let acknowledgements =
+                history.events().iter().filter(|it| it.kind == EventKind::Returned);
+            let order = acknowledgements.map(|it| &history.operations()[it.operation]);
+            let mut order = order.filter(|it| it.call != CounterCall::Read);
+            let rank = order.position(|it| it.process == update.process).unwrap();
             let possible = additions().filter(|it| may_explain(it, read)).count();
             value as usize <= rank || value as usize > possible
         });
@@ -278,10 +278,10 @@ fn hiding_an_update_does_not_improve_its_visibility() {
 
     let lossy = simulate(|_| Flood { drops_odd: true, ..Flood::default() }, busy());
     assert!((lossy.never_visible().mean - 0.5).abs() < 0.1);
-    assert_eq!(lossy.visibility(0.9).to_string(), "∞ ± 0");
+    assert_eq!(lossy.visibility(0.9).to_string(), "∞");
     assert!(causes(|| lossy.visibility(0.2)).contains(&Cause::StillChanging));
     let border = lossy.visibility(0.99 - lossy.never_visible().mean);
-    assert!(border.to_string().ends_with("± inf"), "{border}");
+    assert!(border.to_string().ends_with("± ∞"), "{border}");
 
     let silent = simulate(|node| Flood { refuses_reads: node == 3, ..Flood::default() }, busy());
     assert_eq!(silent.never_visible().mean, 1.0);

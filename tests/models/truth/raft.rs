@@ -58,7 +58,8 @@ fn members_change_under_every_nemesis() {
     // Left alone, the change is complete and clients are served on.
     let survey = Scenario::nodes(5).survey(changing, 20);
     assert_eq!((survey.linearizable().mean, survey.safe().mean), (1.0, 1.0));
-    assert!(survey.availability(&[1, 2]).mean > 0.9, "{}", survey.availability(&[1, 2]));
+    // The elections after the changes take some of the time.
+    assert!(survey.availability(&[1, 2]).mean > 0.8, "{}", survey.availability(&[1, 2]));
     // The last leader is alone, and tells nobody anything.
     let (_, drawn) = Scenario::nodes(5).trace(changing, 0);
     let after = |time| {

@@ -6,6 +6,8 @@ mod columns;
 mod precision;
 #[path = "../said.rs"]
 mod said;
+#[path = "../units.rs"]
+mod units;
 
 mod balancing;
 mod chains;
@@ -20,3 +22,4 @@ mod queueing;
 mod queues;
 mod recordings;
 mod request_logs;
+mod ties;

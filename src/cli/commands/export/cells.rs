@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use anyhow::{Result, anyhow, bail};
-use pillars_engine::with_loaded;
+use pillars_engine::{failure, with_loaded};
 use pillars_parse::code::{self, Flow};
 use pillars_parse::directives::{take_commands, with_negations};
 use pillars_parse::places::with_line_and_file;
-use pillars_parse::{Item, Joined, Kind, Statement, Unloadable, nesting};
-use serde_json::Value;
+use pillars_parse::{Item, Joined, Kind, Statement, Unloadable, macros, nesting};
 
 use crate::notebook::document::{Document, cell_name, has_tag};
 
@@ -80,14 +79,6 @@ pub fn read(document: &Document) -> Result<Vec<Cell>> {
     Ok(cells)
 }
 
-/// The error of a cell that has the tag `raises-exception`. One that has not run is taken not to compile.
-fn failure(cell: &Value) -> Option<&str> {
-    let mut outputs = cell["outputs"].as_array().into_iter().flatten();
-    let unknown = cell["execution_count"].is_null().then_some("CompileError");
-    let failure = outputs.find_map(|output| output["ename"].as_str()).or(unknown);
-    failure.filter(|_| has_tag(cell, "raises-exception"))
-}
-
 impl Cell {
     /// Fills in the cell from its text. An error continues a sentence that begins with the cell's name.
     fn read(&mut self, source: &str, earlier: &[Self]) -> Result<()> {
@@ -98,13 +89,8 @@ impl Cell {
         if let Some(deep) = nesting::in_cell(&code) {
             bail!("cannot be read: {deep}");
         }
-        let macros =
-            earlier.iter().flat_map(|cell| &cell.items).filter(|it| it.kind == Kind::Macro);
-        let writes_items = |name: &str| {
-            let rules = macros.clone().rfind(|item| item.name().is_some_and(|own| own == name))?;
-            // The parser decides this for a macro of the same cell.
-            Some(pillars_parse::split(&format!("{}\n{name}!();", rules.piece.text)).items.len() > 1)
-        };
+        let writes_items =
+            |name: &str| macros::writes_items(earlier.iter().flat_map(|cell| &cell.items), name);
         let joined =
             Joined::of_cell(&code, self.name.clone(), Path::new("")).map_err(|why| match why {
                 Unloadable::Syntax(at, said) => {
@@ -118,7 +104,8 @@ impl Cell {
         }
         parts.commands = commands;
         let whole = pillars_jupyter::Cell { code, number: Default::default() };
-        let (mut parts, _) = with_loaded(parts, whole, Path::new(""), &writes_items);
+        let (mut parts, _, left_out) = with_loaded(parts, whole, Path::new(""), &writes_items);
+        self.notes.extend(left_out);
         parts.commands.iter().try_for_each(|command| self.command(command))?;
         let standard = ["alloc", "core", "pillars", "proc_macro", "self", "std", "test"];
         self.crates

@@ -4,7 +4,9 @@ use super::Definitions;
 use super::definition::{Definition, is_of_type};
 use super::text::parse;
 use crate::compiler::CRATE_PREFIX;
-use crate::kinds::{Content, LIBRARY_INSTANCES, is_data, is_opaque, is_shared, is_standard_data};
+use crate::kinds::{
+    Content, LIBRARY_CODE, LIBRARY_INSTANCES, is_data, is_opaque, is_shared, is_standard_data,
+};
 use crate::parse::{Kind, has_word, words};
 use ra_ap_syntax::SyntaxKind::{
     DYN_TRAIT_TYPE, FN_PTR_TYPE, IMPL_TRAIT_TYPE, MACRO_TYPE, MUT_KW, PTR_TYPE, UNION,
@@ -41,6 +43,25 @@ impl Definitions {
             || self.has_part(type_name, &is_shared)
             || has_word(type_name, "dyn") && self.list.iter().any(|it| has_shared_type(it));
         if is_shared { Content::Shared } else { Content::Unknown }
+    }
+
+    /// Whether the values of a type may point to compiled functions. A closure or a function item has none: its type names
+    /// the code, so it calls the newest version.
+    pub fn keeps_code(&self, type_name: &str) -> bool {
+        let is_of_library = |path: &str| {
+            path.starts_with("pillars")
+                && path.rsplit("::").next().is_some_and(|it| LIBRARY_CODE.contains(&it))
+        };
+        let is_keeper = |word: &str| {
+            ["dyn", "fn"].contains(&word)
+                || LIBRARY_CODE.contains(&word)
+                    && self.own_type(word).is_none_or(|it| it.item.kind == Kind::Import)
+        };
+        let is_named_code = type_name.contains('{');
+        has_word(type_name, "dyn")
+            || has_word(type_name, "fn") && !is_named_code
+            || paths(type_name).any(is_of_library)
+            || self.has_part(type_name, &is_keeper)
     }
 
     /// Whether a type may contain one that the user has defined or added.

@@ -89,7 +89,7 @@ impl Definitions {
             });
             let Some((of, refused)) = refused else { break };
             let blamed = match &refused.failure {
-                Failure::Rejected(reports) => match blamed(reports, &of, cell) {
+                Failure::Rejected(reports) => match blamed(reports, &of, &new) {
                     blamed if blamed.is_empty() => next.conflicting(reports, &new),
                     blamed => blamed,
                 },
@@ -349,8 +349,8 @@ impl Definition {
     }
 }
 
-/// The definitions of other cells that have errors. Empty if one of the cell's own definitions has an error.
-fn blamed(reports: &[Diagnostic], of: &Crate, cell: CellNumber) -> Vec<Blamed> {
+/// The older definitions that have errors. Empty if one of the `new` ones has an error.
+fn blamed(reports: &[Diagnostic], of: &Crate, new: &[Arc<Definition>]) -> Vec<Blamed> {
     let mut found: Vec<Blamed> = vec![];
     for report in reports.iter().filter(|report| report.level == Level::Error) {
         let parts = places(report, &of.name).into_iter().filter_map(|(line, column)| {
@@ -361,7 +361,8 @@ fn blamed(reports: &[Diagnostic], of: &Crate, cell: CellNumber) -> Vec<Blamed> {
             Some((definition.clone(), member.filter(|_| is_own)))
         });
         let parts: Vec<Blamed> = parts.collect();
-        match parts.iter().find(|(definition, _)| definition.cell != cell) {
+        match parts.iter().find(|(definition, _)| !new.iter().any(|it| Arc::ptr_eq(it, definition)))
+        {
             Some(part) => found.push(part.clone()),
             None if parts.is_empty() => {}
             None => return vec![],

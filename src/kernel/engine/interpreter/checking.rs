@@ -1,9 +1,10 @@
 //! Finds the errors of a cell while it is typed. A thread compiles it for a copy of the session, after the cells that it
 //! needs, and runs nothing. Where the result is uncertain, nothing is underlined.
 
-use super::{Rust, load};
+use super::Rust;
 use crate::ahead::assume_success;
 use crate::compiler::{Compiler, Errand, uses_files_or_env};
+use crate::loading;
 use crate::polars;
 use crate::prepare::prepare;
 use crate::read::read;
@@ -84,7 +85,7 @@ fn assume(
     compiler: &Compiler,
 ) -> Result<SessionState, Vec<Underline>> {
     let ((parts, cell), folder) = (read(&cell, &session), session.settings.folder.clone());
-    let (parts, cell) = load::with_loaded(parts, cell, &folder, &|name| {
+    let (parts, cell, _) = loading::with_loaded(parts, cell, &folder, &|name| {
         session.definitions.macro_writes_items(name)
     });
 
@@ -100,7 +101,7 @@ fn assume(
         return Err(vec![]);
     }
 
-    let split = |writes: load::WritesItems| load::split_again(&parts, &cell, &folder, writes);
+    let split = |writes: loading::WritesItems| loading::split_again(&parts, &cell, &folder, writes);
     let mut parts = session.definitions.with_expansions(&parts, compiler, split).unwrap_or(parts);
     session.settings.attributes.apply(&mut parts).map_err(|_| vec![])?;
     let mut prepared = prepare(&parts, &cell, &session, compiler).map_err(|refused| {

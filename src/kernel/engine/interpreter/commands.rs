@@ -1,6 +1,5 @@
 //! Commands such as `:vars`. One table drives their execution, `:help`, completion and suggestions for typos.
 
-use super::load;
 use super::shell::{self, failed};
 use super::{Rust, Started, evcxr_settings, testing};
 use crate::compiler::Import;
@@ -52,9 +51,10 @@ pub const COMMANDS: &[Command] = &[
         }
         let listing = variables(&session.variables);
         let stale = session.stale_variables();
-        let line = |(name, line): (&String, &str)| match stale.contains(name) {
-            true => format!("{line}  // stale: {}\n", session.refresh([name])),
-            false => format!("{line}\n"),
+        let line = |(name, line): (&String, &str)| match session.old_code_of(name) {
+            _ if stale.contains(name) => format!("{line}  // stale: {}\n", session.refresh([name])),
+            Some(old) => format!("{line}  // stale: it runs the old version of {old}\n"),
+            None => format!("{line}\n"),
         };
         io.stdout(&session.variables.keys().zip(listing.lines()).map(line).collect::<String>());
         Ok(())
@@ -80,10 +80,10 @@ pub const COMMANDS: &[Command] = &[
         Ok(())
     }),
     (
-        load::LOAD,
+        crate::loading::LOAD,
         "FILE [or FILE]",
         "adds the functions and types of another notebook or a `.rs` file: the first that exists",
-        // `load::with_loaded` removes each `:load` that succeeds, so only failures get here.
+        // `with_loaded` removes each `:load` that succeeds, so only failures get here.
         Rust::refuse_to_load,
     ),
     (

@@ -8,7 +8,7 @@ use pillars_jupyter::{Cell, CellError, CellIo};
 impl Rust {
     /// Parses a cell that is not about to run.
     pub(super) fn text_of(&self, code: &str) -> Text {
-        let (parts, cell) = self.read(&Cell { code: code.to_owned(), number: self.cell_number });
+        let (parts, cell, _) = self.read(&Cell { code: code.to_owned(), number: self.cell_number });
         Text::new(code, &parts, cell.number, &self.session)
     }
 

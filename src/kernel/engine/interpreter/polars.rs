@@ -59,7 +59,7 @@ impl Rust {
             if !code.split(|c: char| !c.is_alphanumeric() && c != '_').any(polars::is_certain) {
                 return false;
             }
-            let (parts, _) = self.read(&Cell { code: code.clone(), number: self.cell_number });
+            let (parts, _, _) = self.read(&Cell { code: code.clone(), number: self.cell_number });
             let mut added =
                 parts.commands.iter().filter_map(|it| it.strip_prefix(super::commands::DEP));
             added.any(|rest| polars::is_built_ahead(rest).is_some())

@@ -1,10 +1,10 @@
 //! `:test` runs the session's `#[test]` functions. It compiles the definitions once more as tests see them, and runs
 //! them in a process of their own, where all statics start afresh.
 
-use super::load::make_room_for;
 use super::{Rust, not_started};
 use crate::language::quoted;
 use crate::library::memory;
+use crate::loading::make_room_for;
 use crate::parse::testing::{Tested, tested};
 use crate::parse::{Item, Split, split};
 use crate::process::Child;

@@ -84,6 +84,27 @@ pub const LIBRARY_INSTANCES: &[&str] = &[
     "pillars::prelude::Outcome<pillars::prelude::RegisterSpec>",
 ];
 
+/// The names of the types that can keep a cell's actors or closures in order to run them later. Results are not among them.
+pub const LIBRARY_CODE: &[&str] = &[
+    "Balancer",
+    "Board",
+    "Deployment",
+    "Discipline",
+    "Lab",
+    "LiveView",
+    "LoadBalancingPolicy",
+    "ModelChecker",
+    "OutageFinder",
+    "Processes",
+    "Queue",
+    "Rules",
+    "Scenario",
+    "SheddingPolicy",
+    "Simulation",
+    "StateSearch",
+    "System",
+];
+
 /// Some types that are plain data unless a cell has put its own code into a value. That code may have any state.
 pub struct Extensible {
     /// The types.

@@ -4,7 +4,7 @@
 //!
 //! | the client sends | known | where |
 //! |---|---|---|
-//! | no ids | nothing: each cell only adds to the session | |
+//! | no ids | what each value was made from; each cell only adds to the session | `old_code` |
 //! | the id of each cell that runs | the latest text of each cell that has run, and the order of their first runs | `stale` |
 //! | an *outline*: the ids and texts of all cells, in order | what a run from top to bottom would give each cell | `expected`, `refresh` |
 //! | the *stamps* that it has saved with the outputs | what each output was made from, also in another session | `outputs` |
@@ -14,6 +14,8 @@
 mod entry;
 mod expected;
 mod making;
+mod memo;
+mod old_code;
 mod outputs;
 mod refresh;
 pub mod rerun;
@@ -27,7 +29,8 @@ use crate::language::gone;
 use crate::session::{Ended, SessionState};
 use crate::variable::Variable;
 pub use entry::Entry;
-use making::{Making, Memo, Played, Values};
+use making::{Making, Played, Values};
+use memo::Memo;
 use outputs::Outputs;
 use pillars_jupyter::{CellId, CellNumber, Outlined};
 pub use settled::Inference;

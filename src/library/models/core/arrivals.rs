@@ -204,28 +204,6 @@ impl Arrivals {
         }
     }
 
-    /// The relative tolerance below which a wait counts as zero, for these service times. If all
-    /// times are multiples of one unit, customers can arrive exactly when a server becomes free,
-    /// and rounding makes two sums of the same times differ by this much after about 200,000 terms.
-    /// It is smaller for a trace that starts late, such as one with Unix times, so that short waits
-    /// still count.
-    #[doc(hidden)]
-    pub fn rounding<'a>(&self, services: impl IntoIterator<Item = &'a Distribution>) -> f64 {
-        let in_steps = |law: &Distribution| law.is_deterministic() || law.measured().is_some();
-        if !services.into_iter().any(in_steps) {
-            return 0.0;
-        }
-        match &self.0 {
-            Kind::Renewal(between) if in_steps(between) => 1e-11,
-            Kind::Trace(between) => {
-                let all: f64 = between.iter().sum();
-                let late = between.first().map_or(0.0, |first| first / all.max(f64::MIN_POSITIVE));
-                1e-14 + 1e-11 * (1.0 - late)
-            }
-            _ => 0.0,
-        }
-    }
-
     /// The letter of the arrivals in Kendall's notation: M, D, G and so on, MMPP, M(t), or trace.
     pub fn letter(&self) -> String {
         match &self.0 {

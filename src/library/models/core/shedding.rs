@@ -2,6 +2,7 @@
 
 use crate::checks::{at_least, not_negative, positive};
 use crate::sim::Rng;
+use crate::sim::time::horizon;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 
@@ -232,9 +233,10 @@ impl Shedder {
         if seen.number_in_system() <= 1 {
             self.empty = seen.now;
         }
+        let rounding = horizon(seen.now) - seen.now;
         match (&self.kind, seen.waited) {
             (Kind::Capacity(places), None) => seen.number_in_system() >= *places,
-            (Kind::Deadline(longest), Some(waited)) => waited > *longest,
+            (Kind::Deadline(longest), Some(waited)) => waited > longest + rounding,
             (Kind::Probability(from, to), None) => {
                 let above = seen.number_in_system().saturating_sub(*from) as f64;
                 above > 0.0 && self.stream.uniform() * (to - from) as f64 <= above
@@ -243,8 +245,8 @@ impl Shedder {
                 self.codel.drops(seen.now, waited, seen.number_in_system() == 1, *target, *interval)
             }
             (Kind::ControlledDelay(target, interval), Some(waited)) => {
-                let stands = seen.now - self.empty > *interval;
-                waited > if stands { *target } else { *interval }
+                let stands = seen.now - self.empty > interval + rounding;
+                waited > rounding + if stands { target } else { interval }
             }
             (Kind::Custom(..), _) => self.own.as_mut().is_some_and(|own| own(seen)),
             _ => false,
@@ -265,16 +267,17 @@ struct CoDel {
 impl CoDel {
     fn drops(&mut self, now: f64, waited: f64, is_last: bool, target: f64, interval: f64) -> bool {
         let law = |from: f64, count: u32| from + interval / f64::from(count.max(1)).sqrt();
-        let may_drop = if waited < target || is_last {
+        let horizon = horizon(now);
+        let may_drop = if waited + (horizon - now) < target || is_last {
             self.first_above = None;
             false
         } else {
-            now >= *self.first_above.get_or_insert(now + interval)
+            horizon >= *self.first_above.get_or_insert(now + interval)
         };
         if self.dropping {
             if !may_drop {
                 self.dropping = false;
-            } else if now >= self.next {
+            } else if horizon >= self.next {
                 self.count += 1;
                 self.next = law(self.next, self.count);
                 return true;
@@ -284,7 +287,7 @@ impl CoDel {
         if may_drop {
             self.dropping = true;
             // If it stopped dropping only recently, it continues at nearly the same pace.
-            let recent = self.count - self.last_count > 1 && now - self.next < 16.0 * interval;
+            let recent = self.count - self.last_count > 1 && horizon - self.next < 16.0 * interval;
             self.count = if recent { self.count - self.last_count } else { 1 };
             self.last_count = self.count;
             self.next = law(now, self.count);

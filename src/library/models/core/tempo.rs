@@ -1,5 +1,6 @@
 //! A load that is raised or lowered from given times on.
 
+use crate::sim::time::horizon;
 use std::ops::Range;
 
 /// The factor by which a clock runs fast, from each of some times on. It is 1 before the first. Arrivals
@@ -38,7 +39,7 @@ impl Tempo {
     pub fn delay(&self, now: f64, mut gap: f64) -> f64 {
         let (mut time, mut factor) = (now, self.at(now));
         for &(change, next) in &self.0[self.changes_until(now)..] {
-            if factor > 0.0 && gap <= (change - time) * factor {
+            if factor > 0.0 && gap <= (horizon(change) - time) * factor {
                 break;
             }
             gap -= (change - time) * factor;

@@ -10,6 +10,7 @@ pub mod commit;
 pub mod election;
 pub mod paxos;
 pub mod raft;
+mod retransmission;
 pub mod time;
 pub mod transactions;
 

@@ -4,21 +4,19 @@ use super::arrivals::Arrivals;
 use super::doubts::Known;
 use super::estimates::{Estimates, settled};
 use super::hedge::{self, Hedge};
-use super::policy::{Chooser, LoadBalancingPolicy, Servers};
+use super::policy::LoadBalancingPolicy;
 use super::queue::Queue;
-use super::run::{BATCH, Order, Outcome, Run, Visit};
-use super::tally::Tally;
+use super::run::{Order, Run, Visit};
 use super::theory::TheoryError;
 use pillars_core::checks::{not_negative, positive};
 use pillars_core::columns::Columns;
-use pillars_core::recording::{Change, Job, Witness};
-use pillars_core::sim::clocks::Clocks;
-use pillars_core::sim::drawn::Drawn;
 use pillars_core::sim::{Distribution, Trials, replicate};
-use std::collections::VecDeque;
 
 /// A load balancer: servers with a first-come-first-served queue each, and a policy that chooses a
 /// server for each customer.
+///
+/// **Simultaneous events** have the same order as in a [`Queue`]. First services end, then a policy with stale
+/// information gets its update, then late requests are hedged, and finally new customers arrive.
 ///
 /// ```
 /// # use pillars_work::{Balancer, LoadBalancingPolicy};
@@ -36,7 +34,7 @@ pub struct Balancer {
     pub(super) speeds: Vec<f64>,
     pub(super) policy: LoadBalancingPolicy,
     /// The interval between updates of the policy's information, in units of time.
-    stale: Option<f64>,
+    pub(super) stale: Option<f64>,
     pub(super) hedge: Option<Hedge>,
 }
 
@@ -313,133 +311,6 @@ impl Balancer {
             Some(hedge) => hedge::run(self, hedge, order, left),
             None => self.witnessed(order, left, &mut ()),
         }
-    }
-
-    /// The same without hedging, and tells a witness what happens.
-    pub(super) fn witnessed(
-        &self,
-        order: Order,
-        mut left: impl FnMut(&Visit, usize),
-        witness: &mut impl Witness,
-    ) -> Run {
-        let starts = |work| Change::Starts { server: None, work: Some(work) };
-        let count = self.speeds.len();
-        let mut coming = self.arrivals.begin(order.stream("arrivals"));
-        let mut services = Drawn::new(&self.service, order.stream("services"));
-        let mut chooser = Chooser::new(&self.policy, count, order);
-        let mut servers = Servers::new(count);
-        let mut lines: Vec<VecDeque<(u64, f64, f64)>> = vec![VecDeque::new(); count];
-        let mut departures = Clocks::new(count);
-        // The start of the current service at each server.
-        let mut began = vec![0.0; count];
-        let rounding = self.arrivals.rounding([&self.service]);
-        let mut tally = Tally::default();
-        if order.warmup == 0 {
-            tally.open();
-        }
-        let (mut number, mut gone, mut batch) = (0u64, 0, 0);
-        let (mut present, mut busy) = (0usize, 0usize);
-        let (mut sent, mut away) = (vec![0u64; count], 0u64);
-        let mut news = self.stale.unwrap_or(f64::INFINITY);
-        let mut arrival = coming.next();
-        while gone < order.warmup + order.counted && !witness.has_enough() {
-            batch += 1;
-            if batch == BATCH {
-                pillars_core::interrupt::tick();
-                batch = 0;
-            }
-            let departure = departures.first();
-            let now = departure.min(arrival);
-            if now == f64::INFINITY {
-                break;
-            }
-            if let Some(every) = self.stale
-                && news <= now
-            {
-                // Nothing has changed since, so the information of the latest update is current.
-                servers.lengths.clone_from(&servers.present);
-                servers.done.clone_from(&servers.ends);
-                let since = every * ((now - news) / every).floor();
-                servers.told = news + since;
-                news += since + every;
-            }
-            let waiting = (present - busy) as f64;
-            tally.advance(now, waiting, present as f64, busy as f64);
-            servers.now = now;
-            if self.stale.is_none() {
-                servers.told = now;
-            }
-            if departure <= arrival {
-                let at = departures.which();
-                let Some((number, came, service)) = lines[at].pop_front() else { break };
-                let wait = std::mem::replace(&mut began[at], now) - came;
-                servers.present[at] -= 1;
-                present -= 1;
-                witness.sees(now, at, Job::new(number, 0), Change::Finishes);
-                match lines[at].front() {
-                    Some(&(next, _, work)) => {
-                        departures.set(at, now + work);
-                        witness.sees(now, at, Job::new(next, 0), starts(work));
-                    }
-                    None => {
-                        departures.set(at, f64::INFINITY);
-                        busy -= 1;
-                    }
-                }
-                if self.stale.is_none() {
-                    servers.lengths[at] -= 1;
-                }
-                chooser.left(at, now - came, now, lines[at].is_empty());
-                tally.stayed += now - came;
-                let visit = Visit {
-                    number,
-                    class: 0,
-                    arrival: came,
-                    wait: if wait > rounding * now { wait } else { 0.0 },
-                    service,
-                    departure: now,
-                    retries: 0,
-                    outcome: Outcome::Served,
-                };
-                tally.count(&visit);
-                left(&visit, at);
-                gone += 1;
-                if gone == order.warmup {
-                    tally.open();
-                }
-            } else {
-                let at = chooser.choose(&servers);
-                let work = services.next();
-                let service = work / self.speeds[at];
-                witness.arrives(now, Some(work));
-                witness.sees(now, at, Job::new(number, 0), Change::Joins);
-                servers.present[at] += 1;
-                present += 1;
-                let ends = if self.stale.is_some() {
-                    &mut servers.ends
-                } else {
-                    servers.lengths[at] += 1;
-                    &mut servers.done
-                };
-                ends[at] = ends[at].max(now) + service;
-                if tally.opened.is_some() {
-                    sent[at] += 1;
-                    away += u64::from(chooser.is_away);
-                }
-                if lines[at].is_empty() {
-                    busy += 1;
-                    began[at] = now;
-                    departures.set(at, now + service);
-                    witness.sees(now, at, Job::new(number, 0), starts(service));
-                }
-                lines[at].push_back((number, now, service));
-                number += 1;
-                arrival = now + coming.next();
-            }
-        }
-        let inside = lines.iter().flatten().map(|(_, came, _)| *came).collect::<Vec<_>>();
-        let has_own = matches!(self.policy, LoadBalancingPolicy::Ring { .. });
-        Run { sent, away: has_own.then_some(away), ..tally.close(count, inside.into_iter()) }
     }
 }
 

@@ -128,7 +128,8 @@ impl Discipline {
     pub(super) fn key(&self, customer: &Customer) -> f64 {
         match self {
             Self::Sjf => customer.service,
-            Self::Srpt => customer.left,
+            // Remaining times that are meant to be equal differ in their last digits.
+            Self::Srpt => f64::from(customer.left as f32),
             Self::LifoPreemptive => -(customer.number as f64),
             Self::Priority | Self::PriorityPreemptive => f64::from(customer.class),
             Self::ByKey { key, .. } => key(customer),

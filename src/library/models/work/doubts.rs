@@ -3,7 +3,7 @@
 use super::arrivals::Arrivals;
 use super::discipline::Discipline;
 use super::queue::Queue;
-use super::run::Run;
+use super::run::{Run, full_if_near};
 use pillars_core::doubt::{Cause, Doubt, unused};
 use pillars_core::number::{grouped, short};
 use pillars_core::sim::steady::{Trend, heavy_tail, overload};
@@ -82,7 +82,8 @@ impl Known<'_> {
 
         // With constant times, even a load of 1 makes nobody wait.
         let has_waits = runs.iter().any(|run| run.wait_sum > 0.0);
-        let overload = self.load.filter(|load| has_waits || *load > 1.0).and_then(overload);
+        let overload =
+            self.load.map(full_if_near).filter(|load| has_waits || *load > 1.0).and_then(overload);
         let mut trend = Trend::of(runs.iter().map(|run| &run.totals));
         trend.shows_start |= trend.starts_low && self.trials.warmup < self.trials.customers / 1_000;
         overload.or_else(heavy_tail).or_else(|| match self.arrivals.cycle() {

@@ -1,11 +1,12 @@
 //! Simulates queues with unlimited servers, where nobody waits.
 
 use super::queue::Queue;
-use super::run::{BATCH, Order, Outcome, Run, Visit};
+use super::run::{BATCH, Order, Outcome, Run, Visit, earliest, instant};
 use super::services::Services;
 use super::tally::Tally;
 use pillars_core::recording::{Change, Job, Witness};
 use pillars_core::sim::Calendar;
+use pillars_core::sim::time::{Precedence, SimTime};
 
 /// Runs one replication, which starts empty, and calls `left` for each customer that leaves.
 pub(super) fn run(queue: &Queue, order: Order, left: impl FnMut(&Visit)) -> Run {
@@ -22,9 +23,10 @@ pub(super) fn witnessed(
     let mut coming = queue.arrivals.begin(order.stream("arrivals"));
     let mut services = Services::of(queue, order);
     let mut tally = Tally::of(queue.classes.len());
-    let mut departures: Calendar<Visit> = Calendar::new();
+    // For each customer in service: its number, its class, its arrival and its service time.
+    let mut departures: Calendar<(u64, u32, f64, f64)> = Calendar::new();
     let (mut number, mut gone, mut batch) = (0, 0, 0);
-    let mut arrival = coming.next();
+    let (mut time, mut arrival) = (queue.start(), SimTime::at(coming.next()));
     if order.warmup == 0 {
         tally.open();
     }
@@ -34,28 +36,33 @@ pub(super) fn witnessed(
             pillars_core::interrupt::tick();
             batch = 0;
         }
-        let now = departures.upcoming().unwrap_or(f64::INFINITY).min(arrival);
-        if now == f64::INFINITY {
+        let horizon = time.horizon_of(earliest(departures.first(), arrival.exact()));
+        if horizon == f64::INFINITY {
             break;
         }
-        let present = departures.len() as f64;
+
+        time.advance(instant(departures.first_time(), arrival, horizon));
+        let (now, present) = (time.clock(), departures.len() as f64);
         tally.advance(now, 0.0, present, present);
-        if arrival <= now {
+        if departures.first() > horizon {
             let (class, service) = services.next();
-            let (wait, departure) = (0.0, now + service);
-            let (retries, outcome) = (0, Outcome::Served);
-            let visit =
-                Visit { number, class, arrival: now, wait, service, departure, retries, outcome };
-            departures.schedule_at(departure, visit);
+            departures.insert(
+                time.after(service),
+                Precedence::Completion,
+                (number, class, now, service),
+            );
             let job = Job::new(number, class);
             witness.arrives(now, Some(service));
             witness.sees(now, 0, job, Change::Joins);
             witness.sees(now, 0, job, Change::Starts { server: None, work: Some(service) });
             number += 1;
-            arrival = now + coming.next();
-        } else if let Some(visit) = departures.next() {
+            arrival = arrival.after(coming.next());
+        } else if let Some((number, class, arrival, service)) = departures.next() {
+            let (wait, departure, retries, outcome) = (0.0, now, 0, Outcome::Served);
+            let visit =
+                Visit { number, class, arrival, wait, service, departure, retries, outcome };
             witness.sees(now, 0, Job::new(visit.number, visit.class), Change::Finishes);
-            tally.stayed += visit.departure - visit.arrival;
+            tally.stayed += now - visit.arrival;
             tally.count(&visit);
             left(&visit);
             gone += 1;
@@ -64,9 +71,5 @@ pub(super) fn witnessed(
             }
         }
     }
-    let mut inside = vec![];
-    while let Some(visit) = departures.next() {
-        inside.push(visit.arrival);
-    }
-    tally.close(queue.servers, inside.into_iter())
+    tally.close(queue.servers, departures.pending().map(|(_, (_, _, arrival, _))| *arrival))
 }

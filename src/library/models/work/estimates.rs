@@ -103,6 +103,11 @@ impl Estimates {
 
     /// About how many customers meet a full system once it has filled: 1 / (1 − ρ) in M/M/c.
     fn burst(&self) -> f64 {
+        // If all runs are alike, nothing is random, and no chance can make a queue build up.
+        let sums = |run: &Run| (run.span, run.wait_sum, run.service_sum);
+        if self.runs.windows(2).all(|pair| sums(&pair[0]) == sums(&pair[1])) {
+            return 1.0;
+        }
         let ahead = ratio(self.queue_length.mean, self.probability_of_waiting.mean);
         (1.0 + ahead).max(1.0 / (1.0 - self.utilization.mean).abs())
     }
@@ -163,7 +168,8 @@ impl Estimates {
         }
         self.doubt.iter().for_each(Doubt::raise);
         // A queue stays above a level for much longer than it stays full.
-        self.share(2.0 * self.burst().powi(2), |run| (run.waits.above(t.max(0.0)), run.served()))
+        let burst = 2.0 * self.burst().powi(2);
+        self.share(burst, |run| (run.waits.count_above(t.max(0.0)), run.served()))
     }
 
     /// The `p`-quantile of the waiting time, in units of time: use 0.99 for the 99th percentile.

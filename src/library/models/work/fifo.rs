@@ -3,18 +3,24 @@
 //! that of Kiefer and Wolfowitz (1955): no event list is needed.
 
 use super::queue::Queue;
-use super::run::{Order, Outcome, Run, Visit};
+use super::run::{Order, Outcome, Run, Visit, earliest, full_if_near, is_discrete};
 use super::tally::little;
 use pillars_core::sim::histogram::Recorder;
 use pillars_core::sim::steady::Totals;
 use pillars_core::sim::{Distribution, Exponential, Rng};
+use std::hint::select_unpredictable;
 
 /// A source of random times: a distribution that is known at compile time, or any other.
 trait Draw {
+    /// Whether the type rules out that two sums of times are equal.
+    const IS_CONTINUOUS: bool;
+
     fn draw(&self, stream: &mut Rng) -> f64;
 }
 
 impl Draw for Exponential {
+    const IS_CONTINUOUS: bool = true;
+
     #[inline(always)]
     fn draw(&self, stream: &mut Rng) -> f64 {
         self.sample(stream)
@@ -22,6 +28,8 @@ impl Draw for Exponential {
 }
 
 impl Draw for &Distribution {
+    const IS_CONTINUOUS: bool = false;
+
     #[inline(always)]
     fn draw(&self, stream: &mut Rng) -> f64 {
         self.sample(stream)
@@ -34,8 +42,15 @@ struct Customers<A, S> {
     service: S,
     arrivals: Rng,
     services: Rng,
-    /// The relative tolerance below which a wait counts as zero.
+    /// The factor by which a server may seem to become free after an arrival, although the two coincide.
     rounding: f64,
+}
+
+/// That factor for a queue. If all times are multiples of one unit, a customer can arrive exactly when a server
+/// becomes free. The recursion has no time to keep the errors of its sums, as the event loops do. But they start
+/// afresh with each customer who does not wait, and need a busy period of over 100,000 customers to grow this large.
+fn rounding(between: &Distribution, service: &Distribution) -> f64 {
+    if is_discrete(between) && is_discrete(service) { 1.0 + 1e-11 } else { 1.0 }
 }
 
 /// Serves the customers of the warm-up, and then measures the others.
@@ -48,7 +63,7 @@ pub(super) fn run(queue: &Queue, order: Order) -> Run {
         (None, Some(service)) => serve(queue, order, between, service),
         (None, None) => serve(queue, order, between, service),
     };
-    match queue.offered_load() < queue.servers as f64 {
+    match full_if_near(queue.offered_load() / queue.servers as f64) < 1.0 {
         true => run,
         false => until_served(run),
     }
@@ -63,7 +78,8 @@ fn until_served(run: Run) -> Run {
 }
 
 fn serve(queue: &Queue, order: Order, between: impl Draw, service: impl Draw) -> Run {
-    let customers = Customers { rounding: queue.rounding(), ..customers(order, between, service) };
+    let rounding = queue.arrivals.between().map_or(1.0, |gaps| rounding(gaps, &queue.service));
+    let customers = Customers { rounding, ..customers(order, between, service) };
     by_recursion(customers, queue.servers, order)
 }
 
@@ -83,14 +99,14 @@ fn by_recursion<A: Draw, S: Draw>(customers: Customers<A, S>, servers: usize, or
 
 fn customers<A, S>(order: Order, between: A, service: S) -> Customers<A, S> {
     let (arrivals, services) = (order.stream("arrivals"), order.stream("services"));
-    Customers { between, service, arrivals, services, rounding: 0.0 }
+    Customers { between, service, arrivals, services, rounding: 1.0 }
 }
 
 /// The first customers of a queue that starts empty, one by one.
 pub(super) fn visits(queue: &Queue, order: Order) -> Vec<Visit> {
     let Some(between) = queue.arrivals.between() else { return vec![] };
-    let customers =
-        Customers { rounding: queue.rounding(), ..customers(order, between, &queue.service) };
+    let rounding = rounding(between, &queue.service);
+    let customers = Customers { rounding, ..customers(order, between, &queue.service) };
     let mut line = Line { customers, free: Heap::new(queue.servers), now: 0.0 };
     let mut visits = Vec::with_capacity(order.counted);
     for number in 0..order.counted {
@@ -98,7 +114,6 @@ pub(super) fn visits(queue: &Queue, order: Order) -> Vec<Visit> {
             pillars_core::interrupt::tick();
         }
         let (wait, service) = line.serve();
-        let wait = if wait > line.customers.rounding * line.now { wait } else { 0.0 };
         visits.push(Visit {
             number: number as u64,
             class: 0,
@@ -130,7 +145,7 @@ fn measure<A: Draw, S: Draw, F: Free>(customers: Customers<A, S>, free: F, order
     let (opened, backlog) = (line.now, line.backlog());
     let (mut wait_sum, mut service_sum) = (0.0, 0.0);
     let mut batches = 0u32;
-    let (mut waits, mut times) = (Recorder::new(), Recorder::new());
+    let (mut waits, mut times) = (Recorder::with_atoms(), Recorder::new());
     let mut several = vec![(0.0, 0.0); BATCH];
     let distance = (order.counted / 256).next_power_of_two().min(BATCH);
     let (mut totals, mut served) = (Totals::every(distance), 0);
@@ -145,14 +160,12 @@ fn measure<A: Draw, S: Draw, F: Free>(customers: Customers<A, S>, free: F, order
             line.serve_several::<false>(several);
         }
         batches += 1;
-        let least = line.customers.rounding * line.now;
         for part in several.chunks(distance) {
             for (wait, service) in part {
-                let wait = if *wait > least { *wait } else { 0.0 };
-                wait_sum += wait;
+                wait_sum += *wait;
                 service_sum += *service;
-                waits.record(wait);
-                times.record(wait + *service);
+                waits.record(*wait);
+                times.record(*wait + *service);
             }
             served += part.len() as u64;
             totals.note(served, wait_sum + service_sum);
@@ -200,10 +213,10 @@ impl<A: Draw, S: Draw, F: Free> Line<A, S, F> {
     /// Lets the next customer arrive, and books its service. Returns its wait and service time.
     #[inline(always)]
     fn serve(&mut self) -> (f64, f64) {
-        let Customers { between, service, arrivals, services, .. } = &mut self.customers;
+        let Customers { between, service, arrivals, services, rounding } = &mut self.customers;
         self.now += between.draw(arrivals);
         let service = service.draw(services);
-        let start = later(self.now, self.free.first());
+        let start = Self::start(self.now, self.free.first(), *rounding);
         self.free.book(start + service);
         (start - self.now, service)
     }
@@ -213,14 +226,13 @@ impl<A: Draw, S: Draw, F: Free> Line<A, S, F> {
     /// a separate function with its own copies, so that the random generators stay in registers.
     #[inline(never)]
     fn serve_several<const COUNTED: bool>(&mut self, several: &mut [(f64, f64)]) -> f64 {
-        let Customers { between, service, arrivals, services, .. } = &mut self.customers;
+        let Customers { between, service, arrivals, services, rounding } = &mut self.customers;
         let (mut coming, mut serving) = (arrivals.clone(), services.clone());
         let (mut free, mut now, mut area) = (self.free.lift(), self.now, 0.0);
         for customer in several {
             now += between.draw(&mut coming);
             let service = service.draw(&mut serving);
-            // Not `later`, which would become an unpredictable branch.
-            let start = now.max(free.first());
+            let start = Self::start(now, free.first(), *rounding);
             let done = start + service;
             free.book(done);
             *customer = (start - now, service);
@@ -231,6 +243,16 @@ impl<A: Draw, S: Draw, F: Free> Line<A, S, F> {
         (*arrivals, *services) = (coming, serving);
         (self.free, self.now) = (free, now);
         area
+    }
+
+    /// The start of the service of a customer who arrives `now`. Whether it waits is unpredictable, so there is
+    /// no branch on that.
+    #[inline(always)]
+    fn start(now: f64, free: f64, rounding: f64) -> f64 {
+        if A::IS_CONTINUOUS || S::IS_CONTINUOUS {
+            return now.max(free);
+        }
+        f64::from_bits(select_unpredictable(free > rounding * now, free.to_bits(), now.to_bits()))
     }
 
     /// The work already promised to customers that have arrived.
@@ -307,9 +329,9 @@ impl<const N: usize> Free for Row<N> {
     #[inline(always)]
     fn book(&mut self, until: f64) {
         let was = self.times;
-        self.times[0] = earlier(was[1], until);
+        self.times[0] = earliest(was[1], until);
         for i in 1..N - 1 {
-            self.times[i] = later(was[i], earlier(was[i + 1], until));
+            self.times[i] = later(was[i], earliest(was[i + 1], until));
         }
         self.times[N - 1] = later(was[N - 1], until);
     }
@@ -370,11 +392,6 @@ impl Free for Heap {
 #[inline(always)]
 fn later(a: f64, b: f64) -> f64 {
     if a > b { a } else { b }
-}
-
-#[inline(always)]
-fn earlier(a: f64, b: f64) -> f64 {
-    if a < b { a } else { b }
 }
 
 #[cfg(test)]

@@ -9,7 +9,8 @@ use pillars_core::sim::steady::{Totals, open_queues};
 use pillars_core::sim::{Distribution, Estimate, Trials, replicate};
 
 /// A fork-join queue: each customer is split into one task for each server, and leaves when the
-/// last task is done.
+/// last task is done. As in a [`Queue`](super::Queue), a task that ends just as a customer arrives does not
+/// delay that customer.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ForkJoin {
     rate: f64,

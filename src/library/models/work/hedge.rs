@@ -3,11 +3,12 @@
 
 use super::balance::Balancer;
 use super::policy::{Chooser, LoadBalancingPolicy, Servers};
-use super::run::{BATCH, Order, Outcome, Run, Visit};
+use super::run::{BATCH, Order, Outcome, Run, Visit, earliest, instant, start};
 use super::tally::Tally;
 use pillars_core::checks::not_negative;
 use pillars_core::sim::clocks::Clocks;
 use pillars_core::sim::drawn::Drawn;
+use pillars_core::sim::time::{Now, SimTime};
 use std::collections::VecDeque;
 
 /// When to send a copy, and whether to cancel the slower one.
@@ -97,7 +98,7 @@ impl Balancer {
 /// A request, which is in one or two queues.
 #[derive(Default)]
 struct Request {
-    came: f64,
+    came: SimTime,
     /// The servers that have a copy.
     at: [Option<usize>; 2],
     is_hedged: bool,
@@ -118,12 +119,12 @@ struct State<'a> {
     servers: Servers,
     lines: Vec<VecDeque<Copy>>,
     /// The start of each server's current service, and its end.
-    began: Vec<f64>,
+    began: Vec<SimTime>,
     departures: Clocks,
     /// The requests from the number `gone` on.
     requests: VecDeque<Request>,
     gone: u64,
-    now: f64,
+    now: Now,
     waiting: usize,
     busy: usize,
 }
@@ -133,13 +134,18 @@ impl State<'_> {
         &mut self.requests[(number - self.gone) as usize]
     }
 
+    /// Notes when a server will have finished all its work.
+    fn finishes(&mut self, at: usize, time: SimTime) {
+        (self.servers.ends[at], self.servers.done[at]) = (time, time.exact());
+    }
+
     /// Adds a copy to a server's queue.
     fn join(&mut self, at: usize, number: u64, service: f64) {
         let is_second = self.request(number).at[0].is_some();
         self.request(number).at[usize::from(is_second)] = Some(at);
         self.servers.lengths[at] += 1;
-        self.servers.done[at] = self.servers.done[at].max(self.now) + service;
-        self.lines[at].push_back(Copy { number, came: self.now, service });
+        self.finishes(at, self.servers.start(at, &self.now).after(service));
+        self.lines[at].push_back(Copy { number, came: self.now.clock(), service });
         if self.lines[at].len() == 1 {
             self.busy += 1;
             self.begin(at);
@@ -149,14 +155,14 @@ impl State<'_> {
     /// Starts the first copy in a server's queue, if there is one.
     fn begin(&mut self, at: usize) {
         let Some(Copy { number, service, .. }) = self.lines[at].front() else {
-            self.departures.set(at, f64::INFINITY);
-            self.servers.done[at] = self.now;
+            self.departures.set(at, SimTime::NEVER);
+            self.finishes(at, self.now.time);
             self.busy -= 1;
             return;
         };
         let number = *number;
-        self.departures.set(at, self.now + service);
-        self.began[at] = self.now;
+        self.departures.set(at, self.now.after(*service));
+        self.began[at] = self.now.time;
         if !std::mem::replace(&mut self.request(number).is_begun, true) {
             self.waiting -= 1;
         }
@@ -165,13 +171,14 @@ impl State<'_> {
     /// Removes a copy from any place in a server's queue.
     fn leave(&mut self, at: usize, place: usize) -> Option<Copy> {
         let copy = self.lines[at].remove(place)?;
-        let worked = if place == 0 { self.now - self.began[at] } else { 0.0 };
-        self.servers.done[at] -= copy.service - worked;
+        let worked = if place == 0 { self.now.time.since(self.began[at]) } else { 0.0 };
+        self.finishes(at, self.servers.ends[at].after(worked - copy.service));
         self.servers.lengths[at] -= 1;
         if place == 0 {
             self.begin(at);
         }
-        self.chooser.left(at, self.now - copy.came, self.now, self.lines[at].is_empty());
+        let now = self.now.clock();
+        self.chooser.left(at, now - copy.came, now, self.lines[at].is_empty());
         for of_request in &mut self.request(copy.number).at {
             if *of_request == Some(at) {
                 *of_request = None;
@@ -208,16 +215,15 @@ pub(super) fn run(
         chooser: Chooser::new(&balancer.policy, count, order),
         servers: Servers::new(count),
         lines: (0..count).map(|_| VecDeque::new()).collect(),
-        began: vec![0.0; count],
+        began: vec![SimTime::default(); count],
         departures: Clocks::new(count),
         requests: VecDeque::new(),
         gone: 0,
-        now: 0.0,
+        now: start(&balancer.arrivals, [&balancer.service]),
         waiting: 0,
         busy: 0,
     };
-    let rounding = balancer.arrivals.rounding([&balancer.service]);
-    let mut tally = Tally::default();
+    let mut tally = Tally::of(0);
     if order.warmup == 0 {
         tally.open();
     }
@@ -225,7 +231,7 @@ pub(super) fn run(
     let mut away = 0u64;
     // The number of the next request, and of the next one to hedge.
     let (mut number, mut late) = (0u64, 0u64);
-    let mut arrival = coming.next();
+    let mut arrival = SimTime::at(coming.next());
     while answered < order.warmup + order.counted {
         batch += 1;
         if batch == BATCH {
@@ -241,24 +247,31 @@ pub(super) fn run(
             state.requests.pop_front();
             state.gone += 1;
         }
-        let departure = state.departures.first();
-        let hedged =
-            if late < number { state.request(late).came + hedge.delay } else { f64::INFINITY };
-        let now = departure.min(arrival).min(hedged);
-        if now == f64::INFINITY {
+        let hedged = if late < number {
+            state.request(late).came.after(hedge.delay)
+        } else {
+            SimTime::NEVER
+        };
+        let first = earliest(state.departures.first(), hedged.exact());
+        let horizon = state.now.horizon_of(earliest(first, arrival.exact()));
+        if horizon == f64::INFINITY {
             break;
         }
+
+        let departure =
+            (state.departures.first() <= horizon).then(|| state.departures.due(horizon));
+        state.now.advance(instant(departure.map_or(hedged, |(_, end)| end), arrival, horizon));
+        let now = state.now.clock();
         tally.advance(now, state.waiting as f64, present as f64, state.busy as f64);
-        (state.now, state.servers.now, state.servers.told) = (now, now, now);
-        if departure <= now {
-            let at = state.departures.which();
-            let began = state.began[at];
+        (state.servers.now, state.servers.told) = (now, state.now.time.exact());
+        if let Some((at, _)) = departure {
+            let began = state.began[at].clock;
             let Some(copy) = state.leave(at, 0) else { break };
             let request = state.request(copy.number);
             if std::mem::replace(&mut request.is_answered, true) {
                 continue;
             }
-            let (came, is_hedged) = (request.came, request.is_hedged);
+            let (came, is_hedged) = (request.came.clock, request.is_hedged);
             let other = request.at.into_iter().flatten().next();
             if let Some(other) = other.filter(|_| hedge.is_cancelled) {
                 let place = state.lines[other].iter().position(|it| it.number == copy.number);
@@ -266,12 +279,11 @@ pub(super) fn run(
             }
             present -= 1;
             tally.stayed += now - came;
-            let wait = began - came;
             let visit = Visit {
                 number: copy.number,
                 class: 0,
                 arrival: came,
-                wait: if wait > rounding * now { wait } else { 0.0 },
+                wait: began - came,
                 service: copy.service,
                 departure: now,
                 retries: u32::from(is_hedged),
@@ -285,18 +297,18 @@ pub(super) fn run(
             }
             continue;
         }
-        let (at, which, service) = if hedged <= now {
+        let (at, which, service) = if hedged.exact() <= horizon {
             let request = state.request(late);
             request.is_hedged = true;
             let has_it = request.at[0].unwrap_or_default();
             late += 1;
             (state.other(has_it), late - 1, copies.next())
         } else {
-            state.requests.push_back(Request { came: now, ..Request::default() });
+            state.requests.push_back(Request { came: state.now.time, ..Request::default() });
             number += 1;
             present += 1;
             state.waiting += 1;
-            arrival = now + coming.next();
+            arrival = arrival.after(coming.next());
             (state.chooser.choose(&state.servers), number - 1, services.next())
         };
         if tally.opened.is_some() {
@@ -305,7 +317,7 @@ pub(super) fn run(
         }
         state.join(at, which, service / balancer.speeds[at]);
     }
-    let inside = state.requests.iter().filter(|it| !it.is_answered).map(|it| it.came);
+    let inside = state.requests.iter().filter(|it| !it.is_answered).map(|it| it.came.clock);
     let has_own = matches!(balancer.policy, LoadBalancingPolicy::Ring { .. });
     Run { sent, away: has_own.then_some(away), ..tally.close(count, inside) }
 }

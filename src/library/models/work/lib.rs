@@ -7,6 +7,7 @@ mod aliases;
 pub mod balance;
 mod closed;
 pub mod discipline;
+mod dispatch;
 mod disturbed;
 mod doubts;
 mod endless;

@@ -17,6 +17,9 @@ use pillars_core::sim::{Distribution, linear};
 /// let shop = Network::tandem(0.5, &[station("web", 1.0), station("database", 0.5)]);
 /// assert!((shop.theory().unwrap().time_in_system - (2.0 + 2.0 / 3.0)).abs() < 1e-12);
 /// ```
+///
+/// **Simultaneous events** follow the rule of a [`Queue`](super::Queue), and rounding plays no part in it. Services
+/// that end together do so in the order in which they began.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Network {
     pub(super) stations: Vec<Station>,

@@ -2,6 +2,7 @@
 
 use super::run::Order;
 use pillars_core::sim::Rng;
+use pillars_core::sim::time::{Now, SimTime, horizon};
 use std::collections::VecDeque;
 use std::fmt;
 use std::sync::Arc;
@@ -119,9 +120,9 @@ pub struct Servers {
     pub(super) done: Vec<f64>,
     pub(super) told: f64,
     pub(super) now: f64,
-    /// The current values, where the policy's information is outdated.
+    /// The current values, which the policy may not know yet.
     pub(super) present: Vec<u32>,
-    pub(super) ends: Vec<f64>,
+    pub(super) ends: Vec<SimTime>,
 }
 
 impl Servers {
@@ -133,8 +134,22 @@ impl Servers {
             told: 0.0,
             now: 0.0,
             present: vec![0; count],
-            ends: vec![0.0; count],
+            ends: vec![SimTime::default(); count],
         }
+    }
+
+    /// When a server can start the work of a customer who joins its queue now.
+    #[inline(always)]
+    pub(super) fn start(&self, server: usize, now: &Now) -> SimTime {
+        let end = self.ends[server];
+        std::hint::select_unpredictable(end.exact() > now.horizon, end, now.time)
+    }
+
+    /// Gives the policy the current values, as those of the time `told`.
+    pub(super) fn update(&mut self, told: f64) {
+        self.lengths.clone_from(&self.present);
+        self.done.iter_mut().zip(&self.ends).for_each(|(done, end)| *done = end.exact());
+        self.told = told;
     }
 
     /// The number of servers.
@@ -150,7 +165,8 @@ impl Servers {
 
     /// The remaining work of a server, in units of time, when the policy was last updated.
     pub fn work_left(&self, server: usize) -> f64 {
-        (self.done[server] - self.told).max(0.0)
+        let done = self.done[server];
+        if done > horizon(self.told) { done - self.told } else { 0.0 }
     }
 }
 
@@ -235,7 +251,7 @@ impl<'a> Chooser<'a> {
             LoadBalancingPolicy::LeastWork => {
                 // An idle server has finished now, not earlier.
                 let least = servers.done.iter().copied().fold(f64::INFINITY, f64::min);
-                let least = least.max(servers.told);
+                let least = horizon(least.max(servers.told));
                 any(&servers.done, |done| *done <= least, &mut self.random)
             }
             LoadBalancingPolicy::PowerOf { choices, distinct } => {
@@ -268,9 +284,10 @@ impl<'a> Chooser<'a> {
                 let cost = |server: usize| {
                     let (average, since) = self.averages[server];
                     let average = average * (-(servers.now - since) / decay).exp();
-                    f64::from(servers.lengths[server] + 1) * average.max(1e-9)
+                    f64::from(servers.lengths[server] + 1) * average.max(1e-9 * decay)
                 };
-                if cost(other) < cost(first) { other } else { first }
+                // Servers with the same history have the same cost, apart from rounding.
+                if cost(other) < (1.0 - 1e-9) * cost(first) { other } else { first }
             }
             LoadBalancingPolicy::Ring { keys, bound, .. } => {
                 let begin = self.keys[self.random.below(*keys)];

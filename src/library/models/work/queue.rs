@@ -3,8 +3,10 @@
 use super::arrivals::Arrivals;
 use super::backoff::Backoff;
 use super::discipline::Discipline;
+use super::run::start;
 use pillars_core::checks::positive;
 use pillars_core::sim::Distribution;
+use pillars_core::sim::time::Now;
 use std::fmt;
 use std::sync::Arc;
 
@@ -13,6 +15,11 @@ use std::sync::Arc;
 ///
 /// By default it has one unbounded first-come-first-served queue, patient customers, and servers
 /// that never fail. You choose the unit of time; rates are per unit of it.
+///
+/// **Simultaneous events** have the same order as in a `Simulation` or a `Scenario`. First services end, then
+/// servers break down or are repaired, then customers lose patience, and finally retries and new customers
+/// arrive. A customer who arrives just as another leaves therefore gets the free place. Rounding plays no part:
+/// three gaps of 0.1 end together with a service of 0.3.
 ///
 /// ```
 /// # use pillars_core::sim::Trials;
@@ -301,9 +308,13 @@ impl Queue {
         self.classes.iter().map(|(up_to, service)| (*up_to, service)).map(share).collect()
     }
 
-    /// The relative tolerance below which a wait counts as zero.
-    pub(super) fn rounding(&self) -> f64 {
-        self.arrivals.rounding(self.shares().into_iter().map(|(_, service)| service))
+    /// The start of a run.
+    pub(super) fn start(&self) -> Now {
+        let breakdowns = self.breakdowns.iter().flat_map(|(works, repair)| [works, repair]);
+        start(
+            &self.arrivals,
+            self.shares().into_iter().map(|(_, service)| service).chain(breakdowns),
+        )
     }
 
     fn mean_service(&self) -> f64 {

@@ -7,6 +7,7 @@ use super::tally::little;
 use pillars_core::doubt::Doubt;
 use pillars_core::recording::{Change, Job, Witness};
 use pillars_core::sim::steady::{Totals, Trend, heavy_tail, open_queues};
+use pillars_core::sim::time::SimTime;
 use pillars_core::sim::{Calendar, Estimate, Rng, Trials, replicate};
 use std::collections::VecDeque;
 
@@ -105,7 +106,7 @@ impl Network {
                 if busy[at] < self.stations[at].servers {
                     busy[at] += 1;
                     let service = self.stations[at].service.sample(&mut services[at]);
-                    departures.schedule_at($now + service, (at as u32, $number, $since));
+                    departures.schedule(service, (at as u32, $number, $since));
                     witness.sees($now, at, job($number), starts(service));
                 } else {
                     lines[at].push_back($since);
@@ -131,22 +132,27 @@ impl Network {
                 pillars_core::interrupt::tick();
                 batch = 0;
             }
-            let departure = departures.upcoming().unwrap_or(f64::INFINITY);
-            let now = departure.min(arrival);
+            let departure = if arrival < departures.first() {
+                departures.moves_to(SimTime::at(arrival));
+                None
+            } else {
+                let Some(departure) = departures.next() else { break };
+                Some(departure)
+            };
+            let now = departures.now();
             for (area, (line, busy)) in areas.iter_mut().zip(lines.iter().zip(&busy)) {
                 area.0 += (now - last) * *busy as f64;
                 area.1 += (now - last) * (*busy + line.len()) as f64;
             }
             last = now;
-            if arrival < departure {
+            let Some((from, number, since)) = departure else {
                 let at = outside.uniform() * total;
                 witness.arrives(now, None);
                 enters!(ends.partition_point(|end| *end <= at).min(n - 1), arrived, now, now);
                 arrived = arrived.wrapping_add(1);
                 arrival = now + between(&mut outside);
                 continue;
-            }
-            let Some((from, number, since)) = departures.next() else { break };
+            };
             let from = from as usize;
             if closed && from == 0 {
                 witness.arrives(now, None);
@@ -157,7 +163,7 @@ impl Network {
                     let service = self.stations[from].service.sample(&mut services[from]);
                     let number =
                         T::IS_PRESENT.then(|| numbers[from].pop_front()).flatten().unwrap_or(0);
-                    departures.schedule_at(now + service, (from as u32, number, next));
+                    departures.schedule(service, (from as u32, number, next));
                     witness.sees(now, from, job(number), starts(service));
                 }
                 None => busy[from] -= 1,

@@ -1,8 +1,9 @@
 //! The measurements of one replication of a queue.
 
-use pillars_core::sim::Histogram;
-use pillars_core::sim::Rng;
+use pillars_core::arrivals::Arrivals;
 use pillars_core::sim::steady::Totals;
+use pillars_core::sim::time::{Now, SimTime};
+use pillars_core::sim::{Distribution, Histogram, Rng};
 
 /// The totals of the measured window.
 #[derive(Clone, Debug, Default)]
@@ -93,6 +94,42 @@ impl Order {
 
 /// The number of events between two checks for an interrupt.
 pub(super) const BATCH: u32 = 1024;
+
+/// Whether single times of a distribution have a positive probability, so that sums of them can be equal.
+pub(super) fn is_discrete(times: &Distribution) -> bool {
+    times.is_deterministic() || times.measured().is_some()
+}
+
+/// The load, or exactly 1 if it differs from that only by rounding, as with gaps of 0.1 and three services of 0.3.
+pub(super) fn full_if_near(load: f64) -> f64 {
+    if (load - 1.0).abs() < 1e-12 { 1.0 } else { load }
+}
+
+/// The start of a run with these arrivals and service times.
+pub(super) fn start<'a>(
+    arrivals: &Arrivals,
+    services: impl IntoIterator<Item = &'a Distribution>,
+) -> Now {
+    let has_steps = arrivals.count().is_some() || arrivals.between().is_some_and(is_discrete);
+    Now::start(has_steps || services.into_iter().any(is_discrete))
+}
+
+/// The earlier of two times, as a single instruction; `f64::min` also handles NaN.
+#[inline(always)]
+pub(super) fn earliest(a: f64, b: f64) -> f64 {
+    if a < b { a } else { b }
+}
+
+/// The time of the instant that has this event and ends at `horizon`. If the next arrival belongs to it, that is
+/// the time of the arrival, so that the servers stay in step with a trace whose own times have rounding errors.
+#[inline(always)]
+pub(super) fn instant(event: SimTime, arrival: SimTime, horizon: f64) -> SimTime {
+    if arrival.exact() <= horizon {
+        std::hint::cold_path();
+        return arrival;
+    }
+    event
+}
 
 /// The quotient, or 0 for an empty whole.
 pub(super) fn ratio(part: f64, whole: f64) -> f64 {

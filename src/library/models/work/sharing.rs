@@ -3,10 +3,13 @@
 
 use super::discipline::Rank;
 use super::queue::Queue;
-use super::run::{BATCH, Order, Outcome, Run, Visit};
+use super::run::{BATCH, Order, Outcome, Run, Visit, earliest, instant};
 use super::services::Services;
 use super::tally::Tally;
 use pillars_core::recording::{Change, Job, Witness};
+use pillars_core::sim::time::SimTime;
+use pillars_core::sorting::SharedSort as _;
+use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 /// Runs one replication. With n customers and c servers each is served at the rate min(1, c / n),
@@ -27,12 +30,14 @@ pub(super) fn run(
     }
     // The customers in the system, by the total service at which they leave.
     let mut present: BinaryHeap<Rank> = BinaryHeap::new();
+    // The further customers that leave at this instant, with the earliest arrival on top.
+    let mut leaving: Vec<Rank> = vec![];
     let mut visits: Vec<Visit> = vec![];
     let mut free: Vec<u32> = vec![];
-    let (mut now, mut given, mut number, mut gone, mut batch) = (0.0f64, 0.0f64, 0, 0, 0);
+    let (mut time, mut given, mut number, mut gone, mut batch) = (queue.start(), 0.0f64, 0, 0, 0);
     // The latest time with more customers than servers.
-    let (mut shared, rounding) = (0.0f64, queue.rounding());
-    let mut arrival = witness.gap(0.0, coming.next());
+    let mut shared = 0.0f64;
+    let mut arrival = SimTime::at(witness.gap(0.0, coming.next()));
     while gone < order.warmup + order.counted && !witness.has_enough() {
         batch += 1;
         if batch == BATCH {
@@ -40,31 +45,41 @@ pub(super) fn run(
             batch = 0;
         }
         let count = present.len() as f64;
-        let rate = if count > servers { servers / count } else { 1.0 };
-        let departure =
-            present.peek().map_or(f64::INFINITY, |next| now + (next.key - given) / rate);
-        let shift =
-            witness.shifts().get(shifts).copied().filter(|it| it.0 <= departure.min(arrival));
-        let to = shift.map_or(departure.min(arrival), |(time, _)| time);
-        if to == f64::INFINITY {
+        let (rate, slowdown) = ((servers / count).min(1.0), (count / servers).max(1.0));
+        let departure = match present.peek() {
+            _ if !leaving.is_empty() => time.time,
+            Some(next) => time.after((next.key - given) * slowdown),
+            None => SimTime::NEVER,
+        };
+        let shift = witness.shifts().get(shifts).copied();
+        let change = shift.map_or(f64::INFINITY, |(at, _)| at);
+        let horizon =
+            time.horizon_of(earliest(earliest(departure.exact(), change), arrival.exact()));
+        if horizon == f64::INFINITY {
             break;
         }
-        tally.advance(to, (count - servers).max(0.0), count, count.min(servers));
-        given += (to - now) * rate;
-        now = to;
-        if rate < 1.0 {
-            shared = now;
-        }
-        if let Some((_, count)) = shift {
-            (servers, shifts) = (count as f64, shifts + 1);
-        } else if departure <= arrival {
-            let Some(Rank { key, place, .. }) = present.pop() else { break };
+
+        let departs = departure.exact() <= time.horizon_of(earliest(change, arrival.exact()));
+        let before = time.time;
+        time.advance(instant(
+            if departs { departure } else { SimTime::at(change) },
+            arrival,
+            horizon,
+        ));
+        let now = time.clock();
+        tally.advance(now, (count - servers).max(0.0), count, count.min(servers));
+        given += time.time.since(before) * rate;
+        shared = if (rate < 1.0) & (now > before.clock) { now } else { shared };
+
+        if departs {
+            let next = next_to_leave(&mut present, &mut leaving, time.rounding() * rate);
+            let Some(Rank { key, place, .. }) = next else { break };
             given = key;
             free.push(place);
             let visit = &mut visits[place as usize];
             // A customer that never shared a server has not waited, in spite of rounding.
             let wait = now - visit.arrival - visit.service;
-            let has_waited = shared > visit.arrival && wait > rounding * now;
+            let has_waited = shared > visit.arrival && wait > 0.0;
             (visit.wait, visit.departure) = (if has_waited { wait } else { 0.0 }, now);
             witness.sees(now, 0, Job::new(visit.number, visit.class), Change::Finishes);
             tally.stayed += now - visit.arrival;
@@ -78,6 +93,8 @@ pub(super) fn run(
                 // The system is empty, so reset the total to keep it accurate.
                 given = 0.0;
             }
+        } else if let Some((_, count)) = shift.filter(|_| change <= horizon) {
+            (servers, shifts) = (count as f64, shifts + 1);
         } else {
             let (class, service) = services.next();
             let (wait, departure, retries, outcome) = (0.0, 0.0, 0, Outcome::Served);
@@ -86,7 +103,7 @@ pub(super) fn run(
             let job = Job::new(number, class);
             witness.arrives(now, Some(service));
             number += 1;
-            arrival = now + witness.gap(now, coming.next());
+            arrival = arrival.after(witness.gap(now, coming.next()));
             if queue.capacity.is_some_and(|capacity| present.len() >= capacity) {
                 witness.sees(now, 0, job, Change::IsRejected);
                 let visit = Visit { departure: now, outcome: Outcome::Lost, ..visit };
@@ -108,6 +125,28 @@ pub(super) fn run(
             present.push(Rank { key: given + service, number: visit.number, place });
         }
     }
-    let inside = present.iter().map(|rank| visits[rank.place as usize].arrival);
+    let inside = present.iter().chain(&leaving).map(|rank| visits[rank.place as usize].arrival);
     tally.close(queue.servers, inside.collect::<Vec<_>>().into_iter())
+}
+
+/// Removes the customer that leaves next. Those who need at most `rounding` more service leave with it, in the
+/// order of their arrival, and wait for their turn in `leaving`.
+#[inline(always)]
+fn next_to_leave(
+    present: &mut BinaryHeap<Rank>,
+    leaving: &mut Vec<Rank>,
+    rounding: f64,
+) -> Option<Rank> {
+    if leaving.is_empty() {
+        let first = present.pop()?;
+        while present.peek().is_some_and(|next| next.key <= first.key + rounding) {
+            leaving.extend(present.pop());
+        }
+        if leaving.is_empty() {
+            return Some(first);
+        }
+        leaving.push(first);
+        leaving.order_by_key(|rank| Reverse(rank.number));
+    }
+    leaving.pop()
 }

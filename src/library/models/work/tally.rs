@@ -34,7 +34,7 @@ impl Tally {
     /// A tally for this many classes of customers.
     pub fn of(classes: usize) -> Self {
         let run = Run { classes: vec![(0, 0.0); classes], ..Run::default() };
-        Self { run, ..Self::default() }
+        Self { run, waits: Recorder::with_atoms(), ..Self::default() }
     }
 
     #[inline(always)]
@@ -67,7 +67,7 @@ impl Tally {
     }
 
     /// Counts a customer that has left for good.
-    #[inline]
+    #[inline(always)]
     pub fn count(&mut self, visit: &Visit) {
         if self.opened.is_none() {
             return;

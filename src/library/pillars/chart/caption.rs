@@ -2,6 +2,7 @@
 
 use super::{Chart, Kind, MEASURED, SIMULATED, Series, omitted, series};
 use pillars_models::tools::number::grouped;
+use std::collections::BTreeSet;
 
 /// Says what dots and lines stand for, and what the charts leave out. Each warning has a line of its own.
 pub fn of(charts: &[Chart]) -> Option<String> {
@@ -22,18 +23,12 @@ pub fn of(charts: &[Chart]) -> Option<String> {
 fn dots(charts: &[Chart]) -> Option<String> {
     let all = || charts.iter().flat_map(|chart| &chart.series);
     let of = |kind| all().filter(move |series| series.kind == kind);
-    let is_formula =
-        |series: &Series| ![SIMULATED, MEASURED].iter().any(|end| series.name.ends_with(end));
     let dots = match of(Kind::Dots).count() {
         0 => return None,
         _ if of(Kind::Dots).all(|series| series.name.ends_with(MEASURED)) => "means",
         _ => "simulation",
     };
-    let lines = match of(Kind::Line).any(is_formula) {
-        true if charts.iter().any(|chart| chart.joins_dots) => "Lines without dots: formula. ",
-        true => "Lines: formula. ",
-        false => "",
-    };
+    let lines = formulas(charts).unwrap_or_default();
     let has_bars = of(Kind::Dots).any(|series| series.points.iter().any(|dot| dot.bar > 0.0));
     let bars = if has_bars { ", with 95 % confidence intervals" } else { "" };
     let beside = match charts.iter().any(series::moves_dots) {
@@ -41,6 +36,23 @@ fn dots(charts: &[Chart]) -> Option<String> {
         false => "",
     };
     Some(format!("{lines}Dots: {dots}{bars}.{beside}"))
+}
+
+/// Says which lines are formulas. Any other line may just as well show published or measured numbers.
+fn formulas(charts: &[Chart]) -> Option<String> {
+    let is_labelled = |it: &Series| [SIMULATED, MEASURED].iter().any(|end| it.name.ends_with(end));
+    let all = charts.iter().flat_map(|chart| &chart.series);
+    let lines = all.filter(|series| series.kind == Kind::Line && !is_labelled(series));
+    let (formulas, others): (Vec<_>, Vec<_>) = lines.partition(|line| line.is_formula);
+    formulas.first()?;
+
+    if others.is_empty() {
+        let is_joined = charts.iter().any(|chart| chart.joins_dots);
+        return Some(format!("Lines{}: formula. ", if is_joined { " without dots" } else { "" }));
+    }
+    let names = BTreeSet::from_iter(formulas.iter().map(|line| format!("“{}”", line.name)));
+    let lines = if names.len() == 1 { "Line" } else { "Lines" };
+    Some(format!("{lines} {}: formula. ", Vec::from_iter(names).join(", ")))
 }
 
 fn outside(series: &Series) -> Option<String> {

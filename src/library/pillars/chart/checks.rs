@@ -1,7 +1,7 @@
 //! What a chart refuses to show. These checks wait until it is shown, because they concern several settings together.
 
 use super::scale::ROUNDING;
-use super::{Axis, Chart, Kind, Ticks};
+use super::{Axis, Chart, Ticks};
 
 /// The last second of the year 9999, counted from 1970.
 const LAST_TIME: f64 = 253_402_300_799.0;
@@ -17,21 +17,6 @@ pub fn check(chart: &Chart) {
     logarithmic_limits("y", &chart.y);
     if let Err(refusal) = chart.edges() {
         panic!("{refusal}");
-    }
-    // A histogram has no values of its own on the vertical axis, and an empty range has no bar.
-    for series in chart.series.iter().filter(|series| series.kind != Kind::Histogram) {
-        for point in &series.points {
-            for (method, axis, value) in
-                [("log_x", &chart.x, point.x), ("log_y", &chart.y, point.y)]
-            {
-                assert!(
-                    !axis.log || value > 0.0,
-                    "Chart::{method}: a logarithmic axis shows only values above 0, but \
-                     `{}` has {value}; leave it out or drop {method}()",
-                    series.name
-                );
-            }
-        }
     }
     if matches!(chart.x.ticks, Ticks::Times) {
         times(chart);

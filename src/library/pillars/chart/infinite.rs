@@ -3,7 +3,7 @@
 use super::figure::{Canvas, Failure};
 use super::placing::Area;
 use super::series::Look;
-use super::{Chart, Kind, Point, Series, shapes};
+use super::{Chart, Gap, Kind, Point, Series, shapes};
 use crate::text::some_of;
 use pillars_models::tools::sim::Estimate;
 use plotters::coord::Shift;
@@ -24,7 +24,7 @@ impl Chart {
         let (mut points, mut gaps, mut unreliable) = (vec![], vec![], vec![]);
         for (&x, of) in xs.iter().zip(estimates) {
             if of.mean == f64::INFINITY && x.is_finite() {
-                gaps.push((points.len(), x));
+                gaps.push(Gap { next: points.len(), point: Point { x, y: of.mean, bar: 0.0 } });
             } else {
                 let is_open = of.half_width == f64::INFINITY;
                 points.push(Point {
@@ -32,17 +32,12 @@ impl Chart {
                     y: of.mean,
                     bar: if is_open { 0.0 } else { of.half_width },
                 });
-                unreliable.push(is_open);
             }
+            unreliable.push(of.half_width == f64::INFINITY && of.mean.is_finite());
         }
 
-        let mut chart = self.with(Kind::Dots, name, points);
-        if let Some(series) = chart.series.last_mut() {
-            series.infinite = gaps.iter().map(|(_, x)| *x).collect();
-            series.gaps = gaps;
-            series.unreliable = if unreliable.contains(&true) { unreliable } else { vec![] };
-        }
-        chart
+        let chart = self.with_gaps(Kind::Dots, name, points, gaps);
+        if unreliable.contains(&true) { chart.unreliable(&unreliable) } else { chart }
     }
 }
 

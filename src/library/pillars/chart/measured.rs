@@ -46,9 +46,6 @@ impl Chart {
             points.push(Point { x, y: before, bar: 0.0 });
             points.push(Point { x, y: share, bar: 0.0 });
         }
-        if self.y.log {
-            points.retain(|point| point.y > 0.0);
-        }
         if self.y.label.is_empty() {
             "share of values up to here".clone_into(&mut self.y.label);
         }

@@ -18,6 +18,7 @@ mod infinite;
 mod label;
 mod lanes;
 mod legend;
+mod logarithmic;
 mod meaning;
 mod measured;
 mod names;
@@ -153,8 +154,8 @@ struct Series {
     points: Vec<Point>,
     /// The values of a histogram, whose points are its bars.
     sample: Option<Sample>,
-    /// Where a line has no value: the index of the next point, and the missing x.
-    gaps: Vec<(usize, f64)>,
+    /// The values that are not drawn, in order.
+    gaps: Vec<Gap>,
     /// The x of each gap whose value is infinite.
     infinite: Vec<f64>,
     /// The indexes of its colour and its pattern, if they do not follow from its place.
@@ -163,6 +164,16 @@ struct Series {
     unreliable: Vec<bool>,
     /// Whether the legend names it.
     is_listed: bool,
+    /// Whether it is known to come from a formula.
+    is_formula: bool,
+}
+
+/// A value that is not finite, or has no place on a logarithmic axis.
+#[derive(Clone, Copy, Debug)]
+struct Gap {
+    /// The index of the next point that is drawn.
+    next: usize,
+    point: Point,
 }
 
 #[derive(Clone, Debug)]
@@ -186,7 +197,7 @@ const MEASURED: &str = ", measured";
 impl Series {
     /// The points between one gap and the next.
     fn stretches(&self) -> impl Iterator<Item = &[Point]> {
-        let gaps = || self.gaps.iter().map(|(at, _)| *at);
+        let gaps = || self.gaps.iter().map(|gap| gap.next);
         let ends = [0].into_iter().chain(gaps()).zip(gaps().chain([self.points.len()]));
         ends.filter_map(|(from, to)| self.points.get(from..to)).filter(|points| !points.is_empty())
     }
@@ -261,23 +272,6 @@ impl Chart {
         self
     }
 
-    /// Makes the horizontal axis logarithmic. All values on it must be positive.
-    pub fn log_x(mut self) -> Self {
-        self.x.log = true;
-        self.count();
-        self
-    }
-
-    /// Makes the vertical axis logarithmic. All values on it must be positive.
-    pub fn log_y(mut self) -> Self {
-        self.y.log = true;
-        // A distribution begins at the share 0, which is not one of the reader's values.
-        for series in self.series.iter_mut().filter(|series| series.kind == Kind::Steps) {
-            series.points.retain(|point| point.y > 0.0);
-        }
-        self
-    }
-
     /// Starts the vertical axis at 0, even if all values are far from it. A logarithmic axis does
     /// not change.
     pub fn from_zero(mut self) -> Self {
@@ -292,12 +286,12 @@ impl Chart {
         self
     }
 
-    /// Adds a line through the points (`xs[i]`, `ys[i]`). Choose it for a formula. Where a y is not
-    /// finite, the line has a gap, which the caption names.
+    /// Adds a line through the points (`xs[i]`, `ys[i]`). Where a y is not finite, the line has a
+    /// gap, which the caption names.
     ///
     /// A line has the colour of a series of dots for the same quantity, which may have the same
     /// name, or one that differs only in the ending `, formula`, `, simulated` or `, measured`. The
-    /// caption calls lines formulas, unless their names end in `, simulated` or `, measured`.
+    /// caption calls a line a formula only if its name ends in `formula` or `theory`.
     ///
     /// # Panics
     /// If `xs` and `ys` differ in length, or an x is not finite.
@@ -305,18 +299,24 @@ impl Chart {
     #[track_caller]
     pub fn line(self, name: &str, xs: &[f64], ys: &[f64]) -> Self {
         same_length("Chart::line", name, xs.len(), ys.len());
-        let (mut points, mut gaps, mut infinite) = (vec![], vec![], vec![]);
+        let (mut points, mut gaps) = (vec![], vec![]);
         for (&x, &y) in xs.iter().zip(ys) {
+            let point = Point { x, y, bar: 0.0 };
             if x.is_finite() && !y.is_finite() {
-                gaps.push((points.len(), x));
-                infinite.extend((y == f64::INFINITY).then_some(x));
+                gaps.push(Gap { next: points.len(), point });
             } else {
-                points.push(Point { x, y, bar: 0.0 });
+                points.push(point);
             }
         }
+        self.with_gaps(Kind::Line, name, points, gaps)
+    }
+
+    /// Adds a line that the caption calls a formula, whatever its name is.
+    #[track_caller]
+    pub(crate) fn formula(self, name: &str, xs: &[f64], ys: &[f64]) -> Self {
         let at = self.series.len();
-        let mut chart = self.with(Kind::Line, name, points);
-        (chart.series[at].gaps, chart.series[at].infinite) = (gaps, infinite);
+        let mut chart = self.line(name, xs, ys);
+        chart.series[at].is_formula = true;
         chart
     }
 
@@ -368,7 +368,12 @@ impl Chart {
     }
 
     #[track_caller]
-    fn with(mut self, kind: Kind, name: &str, points: Vec<Point>) -> Self {
+    fn with(self, kind: Kind, name: &str, points: Vec<Point>) -> Self {
+        self.with_gaps(kind, name, points, vec![])
+    }
+
+    #[track_caller]
+    fn with_gaps(mut self, kind: Kind, name: &str, points: Vec<Point>, gaps: Vec<Gap>) -> Self {
         assert!(
             self.series.len() < MOST_SERIES,
             "Chart: there can be at most {MOST_SERIES} series, but `{name}` is one more; draw some of them, or \
@@ -382,24 +387,27 @@ impl Chart {
                 bad.x, bad.y
             );
         }
+        let is_infinite = |gap: &&Gap| gap.point.y == f64::INFINITY;
         self.series.push(Series {
             name: name.to_owned(),
             kind,
             points,
             sample: None,
-            gaps: vec![],
-            infinite: vec![],
+            infinite: gaps.iter().filter(is_infinite).map(|gap| gap.point.x).collect(),
+            gaps,
             look: None,
             unreliable: vec![],
             is_listed: true,
+            is_formula: ["formula", "theory"].iter().any(|end| name.to_lowercase().ends_with(end)),
         });
-        self
+        let last = self.series.len() - 1;
+        self.without_unplaced(last)
     }
 }
 
 impl Rich for Chart {
     /// # Panics
-    /// If an axis is logarithmic and a value or a limit on it is not positive.
+    /// If an axis is logarithmic and one of its limits is not positive.
     fn bundle(&self) -> Bundle {
         figure::bundle(&*sharing::reported(self))
     }

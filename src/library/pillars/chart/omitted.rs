@@ -1,7 +1,7 @@
 //! What a chart does not draw: values outside its limits, gaps in its lines, and doubts.
 
 use super::scale::{ROUNDING, off_scale};
-use super::{Chart, Kind, Point, Series, Ticks, infinite};
+use super::{Chart, Kind, Point, Series, Ticks, infinite, logarithmic};
 use crate::text::some_of;
 use pillars_models::tools::number::{digits_for, label, thousands};
 
@@ -9,8 +9,8 @@ use pillars_models::tools::number::{digits_for, label, thousands};
 pub fn sentences(chart: &Chart) -> Vec<String> {
     let gap = |series: &Series| {
         let marked = infinite::marked(chart, series);
-        let xs: Vec<f64> =
-            series.gaps.iter().map(|(_, x)| *x).filter(|x| !marked.contains(x)).collect();
+        let missing = series.gaps.iter().filter(|gap| !gap.point.y.is_finite());
+        let xs: Vec<f64> = missing.map(|gap| gap.point.x).filter(|x| !marked.contains(x)).collect();
         let own = || format!("“{}” has no finite value at {}.", series.name, some_of(&xs));
         (!xs.is_empty()).then(|| chart.why_gaps.map_or_else(own, str::to_owned))
     };
@@ -25,6 +25,7 @@ pub fn sentences(chart: &Chart) -> Vec<String> {
     outside
         .into_iter()
         .chain(gaps)
+        .chain(logarithmic::sentence(chart))
         .chain(hollow(chart))
         .chain(at_the_edge(chart))
         .chain(doubts)

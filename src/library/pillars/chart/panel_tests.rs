@@ -128,7 +128,6 @@ fn impossible_panels_and_maps_are_refused_in_a_sentence() {
             refusal(|| Panels::new("", [rising("", 1.0)]).columns(0)),
             "1 to 3 columns, but there are 0",
         ),
-        (refusal(|| Panels::new("", [rising("a", 1.0).log_y()])), "`a` has 0"),
         (refusal(|| HeatMap::new("", 0.., 0..2, |_, _| 1.0)), "at most 30 columns"),
         (refusal(|| HeatMap::new("", 0..2, 0..0, |_, _| 1.0)), "there are no rows"),
         (

@@ -89,7 +89,7 @@ pub fn draw<DB: Canvas>(
             // Even the lowest bar is visible, so none is drawn for 0.
             if series.is_unreliable(at) {
                 shapes::hollow_block(area, &inside, corners.into(), looks[i].colour)?;
-            } else if bar.y != 0.0 {
+            } else if bar.y > 0.0 || bar.y < 0.0 && !chart.y.log {
                 shapes::block(area, &inside, corners.into(), looks[i].colour)?;
             }
             tips.add(series, bar, corners.into());

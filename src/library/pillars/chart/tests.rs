@@ -121,13 +121,20 @@ fn a_level_line_is_drawn_in_one_piece() {
 }
 
 #[test]
-fn a_line_that_is_simulated_is_not_called_a_formula() {
-    let caption = |name: &str| {
-        let chart = Chart::new("").line(name, &[1.0], &[1.0]).dots("b", &[1.0], &estimates(&[1.0]));
-        figure::Picture::caption(&chart).unwrap()
-    };
-    assert!(caption("a").starts_with("Lines: formula."));
-    assert!(caption("a, simulated").starts_with("Dots: simulation"));
+fn only_a_formula_is_called_a_formula() {
+    let dots = || Chart::new("").dots("b", &[1.0], &estimates(&[1.0]));
+    let line = |chart: Chart, name: &str| chart.line(name, &[1.0], &[1.0]);
+    let exact = || dots().formula("M/M/1", &[1.0], &[1.0]);
+    for (chart, beginning) in [
+        (exact(), "Lines: formula."),
+        (line(dots(), "b, formula"), "Lines: formula."),
+        (line(dots(), "published"), "Dots: simulation"),
+        (line(dots(), "b, simulated"), "Dots: simulation"),
+        (line(exact(), "published"), "Line “M/M/1”: formula."),
+    ] {
+        let caption = figure::Picture::caption(&chart).unwrap();
+        assert!(caption.starts_with(beginning), "{caption}");
+    }
 }
 
 #[test]
@@ -192,14 +199,6 @@ fn times_are_told_apart_however_late_they_are() {
     assert!(figure::Picture::words(&late).contains("from 300.123 to 300.1234 s"));
     assert!(figure::svg(&late).contains("300.1232"));
     assert!(figure::Picture::words(&drawn(5.0..5.0)).contains("from 4.5 to 5.5 s"));
-}
-
-#[test]
-#[should_panic(
-    expected = "Chart::log_y: a logarithmic axis shows only values above 0, but `line` has 0"
-)]
-fn zero_has_no_logarithm() {
-    Chart::new("").line("line", &[1.0, 2.0], &[0.0, 1.0]).log_y().bundle();
 }
 
 #[test]

@@ -45,10 +45,10 @@ impl Chart {
             flags.len()
         );
 
-        // A gap in a line has a flag, but no point.
+        // A gap has a flag, but no point.
         let mut flags = Vec::from_iter(flags.iter().copied().map(Some));
-        for (earlier_gaps, (next_point, _)) in series.gaps.iter().enumerate() {
-            flags[next_point + earlier_gaps] = None;
+        for (earlier_gaps, gap) in series.gaps.iter().enumerate() {
+            flags[gap.next + earlier_gaps] = None;
         }
         series.unreliable = flags.into_iter().flatten().collect();
         self

@@ -26,7 +26,7 @@ impl FittedChart for FittedCurve {
         Chart::new(&format!("Response times and {}", self.name))
             .x("requests per unit of time")
             .y("mean response time")
-            .line(&self.name, &along, &model)
+            .formula(&self.name, &along, &model)
             .scatter("measured", &rates, &times)
     }
 }

@@ -67,8 +67,9 @@ impl Rich for Verdict {
                 let drawing =
                     in_order(Timeline::new(&title, "places"), "order", before, &last, Mark::Plain);
                 let unplaced = names(it.shortest.then_some(it.unplaced).as_slice());
-                in_order(drawing, "no place", it.order.len(), &unplaced, Mark::Offending)
-                    .caption(MORE)
+                in_order(drawing, "no place", it.order.len(), &unplaced, Mark::Offending).caption(
+                    &Vec::from_iter(it.note_on_jepsen().into_iter().chain([MORE])).join(" "),
+                )
             }
         };
         drawing.bundle()

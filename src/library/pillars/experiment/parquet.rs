@@ -20,28 +20,27 @@ pub(super) enum Numbers {
     Floats(Vec<f64>),
 }
 
+/// The texts in a file's metadata, by their keys.
+pub(super) type Metadata = BTreeMap<String, String>;
+
 /// Writes a file. The same columns always give the same bytes.
-pub(super) fn write(
-    path: &Path,
-    columns: &[(&str, Numbers)],
-    doubts: Option<String>,
-) -> Result<()> {
+pub(super) fn write(path: &Path, columns: &[(&str, Numbers)], metadata: &Metadata) -> Result<()> {
     let columns = columns.iter().map(|(name, numbers)| match numbers {
         Numbers::Counts(counts) => json!([name, true, counts]),
         Numbers::Floats(floats) => {
             json!([name, false, Vec::from_iter(floats.iter().map(|it| it.to_bits()))])
         }
     });
-    let content = json!([Vec::from_iter(columns), doubts]).to_string();
+    let content = json!([Vec::from_iter(columns), metadata]).to_string();
     Ok(fs::write(path, convert("write", content.into())?)?)
 }
 
-/// Reads the columns that have a number in each row, by name, and the doubts.
-pub(super) fn read(path: &Path) -> Result<(Columns<f64>, Option<String>)> {
+/// Reads the columns that have a number in each row, by name, and the metadata.
+pub(super) fn read(path: &Path) -> Result<(Columns<f64>, Metadata)> {
     let content = convert("read", fs::read(path)?)?;
-    let (columns, doubts): (Columns<u64>, _) = serde_json::from_slice(&content)?;
+    let (columns, metadata): (Columns<u64>, _) = serde_json::from_slice(&content)?;
     let floats = |bits: Vec<u64>| bits.into_iter().map(f64::from_bits).collect();
-    Ok((columns.into_iter().map(|(name, bits)| (name, floats(bits))).collect(), doubts))
+    Ok((columns.into_iter().map(|(name, bits)| (name, floats(bits))).collect(), metadata))
 }
 
 /// The path of the converter. The kernel's program builds it if it is missing.

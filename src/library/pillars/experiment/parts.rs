@@ -5,9 +5,9 @@
 //! The result has the same bytes, no matter which run measured a point.
 //!
 //! The name of a file contains a hash of the library and of all cells up to the one that measures,
-//! so results of another program text are never used. A change in a file or in the environment goes
-//! unnoticed, so `pillars run` tells how many points were read; `PILLARS_REUSED` names the file from
-//! which it learns that.
+//! so results of another program text are never used. Its metadata has the `Inputs` that the run had
+//! read, and its points are measured again if one of these has changed. `pillars run` tells how many
+//! points were read and what has changed; `PILLARS_REUSED` names the file from which it learns that.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -19,8 +19,13 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::parquet::{self, Numbers};
 use super::values::Point;
+use crate::inputs::{Inputs, parts_folder};
 use crate::tools::doubt::{Cause, Doubt};
 use crate::tools::sim::Estimate;
+
+/// The keys in a file's metadata. A file lacks a key if its list would be empty.
+const DOUBTS: &str = "pillars.doubts";
+const INPUTS: &str = "pillars.inputs";
 
 /// A hash of everything that has run up to this cell, and how often the cell has measured a series
 /// of each name.
@@ -77,8 +82,7 @@ pub(super) fn measured(
     xs: &[f64],
     measure: &mut dyn FnMut(f64) -> Point,
 ) -> Option<Vec<Point>> {
-    let folder = env::var_os("PILLARS_PARTS").filter(|folder| !folder.is_empty() && has_origin());
-    let Some(folder) = folder else {
+    let Some(folder) = parts_folder().filter(|_| has_origin()) else {
         return Some(xs.iter().map(|&x| measure(x)).collect());
     };
     let part = env::var("PILLARS_PART").ok().map(|text| {
@@ -96,7 +100,7 @@ pub(super) fn measured(
         let _within = Within::begin();
         measure(x)
     };
-    measured_in(&PathBuf::from(folder), &name, part, xs, &mut alone)
+    measured_in(&folder, &name, part, xs, &mut alone)
 }
 
 #[track_caller]
@@ -112,23 +116,23 @@ fn measured_in(
         None => format!("{name}.parquet"),
     });
     let mut points = vec![None; xs.len()];
-    match part {
-        Some(_) => take(&target, xs, &mut points),
-        None => files_of(folder, name).iter().for_each(|file| take(file, xs, &mut points)),
-    }
+    let files = if part.is_some() { vec![target.clone()] } else { files_of(folder, name) };
+    let changed = Vec::from_iter(files.iter().filter_map(|file| take(file, xs, &mut points).err()));
     let is_ours = |at| part.is_none_or(|Part { index, of }| at % of == index);
     let missing: Vec<usize> =
         (0..xs.len()).filter(|at| is_ours(*at) && points[*at].is_none()).collect();
     note_reuse(&folder.join(name), points.iter().flatten().count(), missing.len());
     if missing.is_empty() {
         let mut kept = vec![None; xs.len()];
-        take(&target, xs, &mut kept);
+        let _ = take(&target, xs, &mut kept);
         if kept != points {
             // Save the merged points for the next run. Errors are ignored, because the folder may be read-only.
             let _ = write(&target, xs, &points);
         }
         return points.into_iter().collect();
     }
+    changed.iter().for_each(|input| _ = note(&format!("changed {}", input.display())));
+
     // Save before the first point, so that a partial run fails early if it cannot store its results. Then save after
     // each point, so that a killed run loses at most one.
     let mut is_kept = keep(&target, part, xs, &points);
@@ -139,17 +143,21 @@ fn measured_in(
     points.into_iter().collect()
 }
 
-/// Notes how many points of a series were read and how many are missing. Printing that would change
-/// the outputs of the cell. A note ends with a zero byte, which no path contains.
+/// Notes how many points of a series were read and how many are missing.
 fn note_reuse(series: &Path, reused: usize, missing: usize) {
-    let Some(notes) = env::var_os("PILLARS_REUSED") else { return };
-    let note = format!("{reused} {missing} {}\0", series.display());
-    let notes = fs::File::options().append(true).create(true).open(notes);
-    if let Err(error) = notes.and_then(|mut notes| notes.write_all(note.as_bytes()))
+    if let Err(error) = note(&format!("{reused} {missing} {}", series.display()))
         && reused > 0
     {
         eprintln!("reused {reused} points of {}, and cannot note that: {error}", series.display());
     }
+}
+
+/// Leaves a note for `pillars run`. Printing it would change the outputs of the cell. A note ends with a zero byte, which no
+/// path contains.
+fn note(text: &str) -> std::io::Result<()> {
+    let Some(notes) = env::var_os("PILLARS_REUSED") else { return Ok(()) };
+    let mut notes = fs::File::options().append(true).create(true).open(notes)?;
+    notes.write_all(format!("{text}\0").as_bytes())
 }
 
 /// Stores the points, and returns whether that was possible. A run that needs all points continues
@@ -208,10 +216,16 @@ type Stored = Vec<(usize, String, String)>;
 
 /// Reads the points of a file. If it cannot be read, or contains other values, the points are
 /// measured again.
-fn take(file: &Path, xs: &[f64], points: &mut [Option<Point>]) {
-    let Ok((columns, doubts)) = parquet::read(file) else { return };
-    let Ok(doubts) = serde_json::from_str::<Stored>(doubts.as_deref().unwrap_or("[]")) else {
-        return;
+///
+/// # Errors
+/// An input that has changed since the points were measured.
+fn take(file: &Path, xs: &[f64], points: &mut [Option<Point>]) -> Result<(), PathBuf> {
+    let Ok((columns, metadata)) = parquet::read(file) else { return Ok(()) };
+    let list = |key: &str| metadata.get(key).map_or("[]", String::as_str);
+    let (Ok(doubts), Some(inputs)) =
+        (serde_json::from_str::<Stored>(list(DOUBTS)), Inputs::from_json(list(INPUTS)))
+    else {
+        return Ok(());
     };
     let column = |name| columns.get(name);
     let (Some(at), Some(x), Some(mean), Some(half_width), Some(n)) = (
@@ -221,8 +235,10 @@ fn take(file: &Path, xs: &[f64], points: &mut [Option<Point>]) {
         column("half width"),
         column("replications"),
     ) else {
-        return;
+        return Ok(());
     };
+
+    inputs.adopt()?;
     for row in 0..at.len() {
         let at = at[row] as usize;
         if xs.get(at).is_some_and(|known| known.to_bits() == x[row].to_bits()) {
@@ -236,6 +252,7 @@ fn take(file: &Path, xs: &[f64], points: &mut [Option<Point>]) {
             points[at] = own.collect::<Option<_>>().map(|own| (estimate, own));
         }
     }
+    Ok(())
 }
 
 /// Stores the measured points: first in a temporary file and then in place of `target`, so that no
@@ -262,10 +279,13 @@ fn write(target: &Path, xs: &[f64], points: &[Option<Point>]) -> Result<(), Stri
         doubts.extend(own.map(|it| (at, format!("{:?}", it.cause), it.sentence.clone())));
     }
     let doubts = (!doubts.is_empty()).then(|| serde_json::json!(doubts).to_string());
+    let lists = [(DOUBTS, doubts), (INPUTS, Inputs::so_far().to_json())];
+    let metadata =
+        lists.into_iter().filter_map(|(key, list)| Some((key.to_owned(), list?))).collect();
 
     fs::create_dir_all(target.parent().unwrap_or(target)).map_err(|error| error.to_string())?;
     let beside = target.with_extension(format!("{}.new", std::process::id()));
-    let written = parquet::write(&beside, &columns, doubts)
+    let written = parquet::write(&beside, &columns, &metadata)
         .map_err(|error| error.to_string())
         .and_then(|()| fs::rename(&beside, target).map_err(|error| error.to_string()));
     if written.is_err() {

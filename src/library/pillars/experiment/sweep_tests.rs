@@ -99,9 +99,7 @@ fn a_formula_without_a_value_leaves_a_gap_and_agrees_with_nothing() {
 }
 
 #[test]
-#[should_panic(
-    expected = "`about` must be a finite number everywhere, but at x = 0 it is NaN ± 0.5"
-)]
+#[should_panic(expected = "`about` must be a number everywhere, but at x = 0 it is NaN ± 0.5")]
 fn nothing_measured() {
     let _ = sweep("x", &[1.0, 0.0]).measured("about", |x| bar(x / x));
 }

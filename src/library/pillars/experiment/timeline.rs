@@ -58,13 +58,13 @@ where
             let margin = 0.1 * (to - from);
             (from - margin, to + margin)
         });
-        let key = match &verdict {
-            Verdict::Violation(violation) => violation.key,
-            _ => None,
+        let (key, note) = match &verdict {
+            Verdict::Violation(violation) => (violation.key, violation.note_on_jepsen()),
+            _ => (None, None),
         };
         let concerns =
             |it: usize| key.is_none() || specification.partition(&operations[it].call) == key;
-        drawn(Timeline::new(&title, unit), &Lanes { from, to, ..lanes }, &conflict, &concerns)
+        drawn(Timeline::new(&title, unit), &Lanes { from, to, ..lanes }, &conflict, &concerns, note)
     }
 }
 
@@ -77,16 +77,18 @@ impl<Call: Clone + Display, Reply: Clone + Display> Rich for History<Call, Reply
             None => "A history".to_owned(),
         };
         let lanes = self.prefix(cut.unwrap_or(usize::MAX)).lanes_marking(&[]);
-        drawn(Timeline::new(&title, ""), &lanes, &[], &|_| true).bundle()
+        drawn(Timeline::new(&title, ""), &lanes, &[], &|_| true, None).bundle()
     }
 }
 
-/// Adds the operations from `lanes.from` to `lanes.to` that are in `conflict`, or are otherwise of interest.
+/// Adds the operations from `lanes.from` to `lanes.to` that are in `conflict`, or are otherwise of interest. The
+/// `note` ends the caption.
 fn drawn(
     mut drawing: Timeline,
     lanes: &Lanes,
     conflict: &[usize],
     is_of_interest: &dyn Fn(usize) -> bool,
+    note: Option<&str>,
 ) -> Timeline {
     let Lanes { from, to, .. } = *lanes;
     for lane in &lanes.lanes {
@@ -113,7 +115,7 @@ fn drawn(
         (Mark::Faint, "A grey operation has failed, and had no effect."),
     ];
     let parts = explained.into_iter().filter(|(mark, _)| drawing.has(*mark));
-    let caption: Vec<&str> = parts.map(|(_, text)| text).collect();
+    let caption: Vec<&str> = parts.map(|(_, text)| text).chain(note).collect();
     drawing.caption(&caption.join(" ")).moments(lanes.notes.clone())
 }
 

@@ -43,7 +43,9 @@ impl Holds for Verdict {
             }
             Self::Linearizable { .. } => String::new(),
             Self::Violation(it) => {
-                format!("no order explains the first {} events of the history", it.prefix)
+                let note =
+                    it.note_on_jepsen().map_or_else(String::new, |it| format!("; {}", clause(it)));
+                format!("no order explains the first {} events of the history{note}", it.prefix)
             }
             Self::Unknown { .. } => {
                 "the checker reached its limit before it knew the answer".to_owned()

@@ -50,9 +50,15 @@ pub trait FindOutage {
     ///    shortest first. It strikes single nodes, majorities and all nodes, and leaves out the faults
     ///    that the system [rules out](System::without).
     /// 3. If the system has not recovered from a fault, the search watches it for longer, and repeats the
-    ///    run with fresh seeds. It reports an outage if requests still fail at the end of these runs and
-    ///    the backlog is not shrinking. A shrinking backlog is only a slow recovery.
+    ///    run with fresh seeds. It reports an outage if the backlog keeps growing in these runs. It also
+    ///    reports one if requests still fail at their end, or if the throughput is still low, unless the
+    ///    backlog is shrinking. That is only a slow recovery.
     /// 4. It shortens the fault, to find the [threshold](OutageSearch::threshold).
+    ///
+    /// Even a few failures count if they last, and are three times as frequent as in any period without
+    /// a fault. The throughput of clients that wait for their responses is low if it has fallen by a
+    /// third, or if it has fallen at all and three times as many clients are waiting. If some node has
+    /// no client, it must fall by two thirds instead of one, because a new leader may be farther away.
     ///
     /// The lengths of the faults and of the runs follow from the scenario's timeout, retries and rate,
     /// and from the system's timers. The scenario's `until` and `seed` are not used. To choose the lengths

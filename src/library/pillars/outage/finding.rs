@@ -9,6 +9,7 @@ use super::words::{listed, percent, time};
 use crate::experiment::OverTime;
 use crate::text::counted;
 use crate::tools::cluster::Scenario;
+use pillars_core::number::short;
 
 #[derive(Clone)]
 pub enum Finding {
@@ -24,9 +25,11 @@ pub enum Finding {
 #[derive(Clone, Debug)]
 pub struct Confirmed {
     pub fault: Fault,
-    /// The runs that were down at their end, and the number of all runs.
+    /// The runs that were down at their end, or whose backlog kept growing.
     pub down: Vec<Ending>,
+    /// The number of all runs, and of those that ended with a backlog.
     pub runs: usize,
+    pub backed_up: usize,
     pub trend: Trend,
 }
 
@@ -41,8 +44,9 @@ impl Confirmed {
 pub struct Outage {
     pub confirmed: Confirmed,
     pub threshold: Option<f64>,
-    /// The share of the requests that fail without a fault.
+    /// The share of the requests that fail without a fault, and the answered requests per millisecond.
     pub usually_failing: f64,
+    pub usual_throughput: f64,
     /// The scenario with the fault, and some of its runs that stay down.
     pub scenario: Scenario,
     pub results: OverTime,
@@ -64,13 +68,11 @@ impl Outage {
             Trend::Growing => "The backlog keeps growing",
             _ => "The backlog is not shrinking",
         };
+        let fate = if down.iter().any(Ending::is_down) { "stay down" } else { "do not recover" };
         let mut details = vec![format!(
-            "Of {runs} runs with fresh seeds, {} stay down. At their end, {} of the requests fail{}, compared with \
-             {} without the fault. {backlog}.",
+            "Of {runs} runs with fresh seeds, {} {fate}. At their end, {}. {backlog}.",
             down.len(),
-            percent(Count::total(down.iter().map(|it| &it.last)).failing()),
-            self.worst_group().unwrap_or_default(),
-            percent(self.usually_failing)
+            self.symptom()
         )];
         details.extend(self.amplification());
         details.extend(self.threshold.map(|threshold| {
@@ -80,6 +82,29 @@ impl Outage {
             )
         }));
         details
+    }
+
+    /// What the clients see at the end of the runs that are down, as a clause.
+    fn symptom(&self) -> String {
+        let down = &self.confirmed.down;
+        if down.iter().any(|it| it.is_failing) {
+            return format!(
+                "{} of the requests fail{}, compared with {} without the fault",
+                percent(Count::total(down.iter().map(|it| &it.last)).failing()),
+                self.worst_group().unwrap_or_default(),
+                percent(self.usually_failing)
+            );
+        }
+        if !down.iter().any(|it| it.is_slow) {
+            return "requests are still answered".to_owned();
+        }
+        let throughput =
+            down.iter().filter_map(|it| it.last.throughput).sum::<f64>() / down.len() as f64;
+        format!(
+            "the throughput is {} requests a second, compared with {} without the fault",
+            short(1000.0 * throughput, 3),
+            short(1000.0 * self.usual_throughput, 3)
+        )
     }
 
     /// Says how much load the retries add, if they add much. That tells a retry storm from other causes.
@@ -114,7 +139,7 @@ impl Outage {
 pub enum Slowness {
     /// The system was back to normal within the whole watch, but not within this time.
     Late(f64),
-    /// Requests are answered, but the queues or the latencies stay high.
+    /// Requests are answered and no backlog grows, but the queues or the latencies stay high.
     Slower,
     /// The backlog was still shrinking when the watch ended, and would be gone at about this time after the fault.
     Draining(f64),

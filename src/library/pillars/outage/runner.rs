@@ -39,13 +39,15 @@ pub struct Baseline {
     /// What is normal in a quarter of a glance, and in a quarter of a whole watch.
     short: Norm,
     long: Norm,
+    /// The share of the requests that fail, and the answered requests per millisecond.
     pub failing: f64,
+    pub throughput: f64,
 }
 
 impl Baseline {
     /// Whether a run is down in the second half of a whole watch.
     pub fn is_down(&self, quarters: &[Window]) -> bool {
-        quarters[2..].iter().all(|it| self.long.fails(it))
+        quarters[2..].iter().all(|it| self.long.fails(it) || self.long.is_slow(it))
     }
 }
 
@@ -100,8 +102,11 @@ impl Runner<'_> {
             )));
         }
 
-        let norm = |runs: &[Vec<Window>]| Norm::of(&runs.iter().flatten().collect::<Vec<_>>());
-        Ok(Baseline { short: norm(&short), long: norm(&long), failing: all.failing() })
+        let serving = self.subject.roles()[0].1.len();
+        let norm =
+            |runs: &[Vec<Window>]| Norm::of(&runs.iter().flatten().collect::<Vec<_>>(), serving);
+        let throughput = all.answered() as f64 / (RUNS as f64 * watch);
+        Ok(Baseline { short: norm(&short), long: norm(&long), failing: all.failing(), throughput })
     }
 
     /// Watches one run for the time `watch` after its fault. If the run reaches a limit of the simulator, as it does when

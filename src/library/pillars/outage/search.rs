@@ -6,7 +6,7 @@ use super::finding::{Confirmed, Finding, Outage, Slowness, Tried};
 use super::runner::{Baseline, RUNS, Runner, fails_at_once, seed_of};
 use super::scales::{Limits, Scales, round_up, two_digits};
 use super::subject::Subject;
-use super::trend::{Ending, Trend};
+use super::trend::{Ending, Trend, keeps_growing};
 use super::words::{stopped, time};
 use crate::experiment::OverTime;
 use crate::tools::actor::{Probe, Stop};
@@ -156,20 +156,21 @@ impl Search<'_> {
             }
             let least_drained =
                 |a: &Suspect, b: &Suspect| a.glance.shrinkage.total_cmp(&b.glance.shrinkage);
-            abnormal
-                .sort_by(|a, b| b.glance.is_down.cmp(&a.glance.is_down).then(least_drained(a, b)));
+            abnormal.sort_by(|a, b| {
+                b.glance.is_down().cmp(&a.glance.is_down()).then(least_drained(a, b))
+            });
             suspects.extend(abnormal.into_iter().next());
         }
         suspects
     }
 
-    /// Judges a suspect by the ending of its whole watch, and asks fresh seeds if it is still stuck.
+    /// Judges a suspect by the ending of its whole watch, and asks fresh seeds if it is still stuck or its backlog grows.
     fn examine(&mut self, suspect: &Suspect, ending: Result<Ending, Stop>) -> Option<Confirmed> {
         let Suspect { fault, glance, .. } = suspect;
         let ending = ending.inspect_err(|stop| self.note_stop(fault, stop)).ok()?;
         self.watch = self.watch.min(ending.watch);
-        if ending.is_stuck() {
-            return self.confirm(fault);
+        if ending.is_stuck() || ending.is_growing {
+            return self.confirm(fault, &ending);
         }
 
         // One abnormal quarter may be chance, and is not worth a remark.
@@ -184,10 +185,15 @@ impl Search<'_> {
     }
 
     /// Repeats a fault with fresh seeds, and returns the runs if they show a lasting outage.
-    fn confirm(&mut self, fault: &Fault) -> Option<Confirmed> {
+    fn confirm(&mut self, fault: &Fault, suspect: &Ending) -> Option<Confirmed> {
+        // A backlog may grow by chance: in a short excursion, or around a level that is steady in fresh runs.
+        let is_harmless = |it: &Confirmed| {
+            !suspect.is_down() && it.down.len() < 2 && (suspect.abnormal < 3 || it.backed_up >= 2)
+        };
+
         let mut repeated = self.repeat(fault, CONFIRMING);
         // A fault may need luck, for example to strike the leader. More runs cost much, so only one fault gets them.
-        if repeated.down.len() < 2 && self.doubt.is_none() {
+        if repeated.down.len() < 2 && !is_harmless(&repeated) && self.doubt.is_none() {
             repeated = self.repeat(fault, CONFIRMING_RARE);
         }
 
@@ -198,6 +204,7 @@ impl Search<'_> {
                 let shrinkage = repeated.down.iter().map(|it| it.shrinkage).sum::<f64>() / down as f64;
                 self.note_slowness(Slowness::draining(shrinkage, repeated.watch()), fault);
             }
+            Trend::Unclear if is_harmless(&repeated) => self.note_slowness(Slowness::Slower, fault),
             Trend::Unclear if down < 2 => self.note_doubt(
                 fault,
                 &format!(
@@ -220,10 +227,16 @@ impl Search<'_> {
     /// Watches the runs with these numbers to the end. A run that stops early does not count, but leaves a doubt.
     fn repeat(&mut self, fault: &Fault, runs: Range<usize>) -> Confirmed {
         let mut down = self.endings(fault, runs, self.watch);
-        let runs = down.len();
-        down.retain(|it| it.is_down);
-        let trend = if down.len() < 2 { Trend::Unclear } else { Trend::of(&down, fault.duration) };
-        Confirmed { fault: fault.clone(), down, runs, trend }
+        let (runs, backed_up) = (down.len(), down.iter().filter(|it| it.has_backlog).count());
+        let grows = keeps_growing(&down);
+        down.retain(|it| it.is_down() || grows && it.is_growing);
+
+        let trend = match down.len() {
+            _ if grows => Trend::Growing,
+            0 | 1 => Trend::Unclear,
+            _ => Trend::of(&down, fault.duration),
+        };
+        Confirmed { fault: fault.clone(), down, runs, backed_up, trend }
     }
 
     fn endings(&mut self, fault: &Fault, runs: Range<usize>, watch: f64) -> Vec<Ending> {
@@ -260,11 +273,11 @@ impl Search<'_> {
         let longer = scenario.clone().until(until + runner.scales.patience);
         let runs = in_parallel(shown, |at| runner.probe(longer.clone(), down[at].seed).traffic);
         let results = OverTime::of(runs, 0.0, round_up(until / 150.0)).during(0.0..until);
-        let usually_failing = baseline.failing;
         Finding::Outage(Box::new(Outage {
             confirmed,
             threshold,
-            usually_failing,
+            usually_failing: baseline.failing,
+            usual_throughput: baseline.throughput,
             scenario,
             results,
         }))
@@ -277,7 +290,7 @@ impl Search<'_> {
         let glance = glance.min(self.watch);
         let mut stuck = |duration: f64| {
             let endings = self.endings(&fault.lasting(duration), SHORTENING, glance);
-            endings.iter().filter(|it| it.is_stuck()).count()
+            endings.iter().filter(|it| it.is_stuck() || it.is_growing).count()
         };
 
         // The fault may have been found below its threshold, by luck.

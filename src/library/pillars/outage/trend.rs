@@ -25,9 +25,12 @@ pub struct Ending {
     pub last: Window,
     /// For how many quarters the run has been abnormal, counted back from its end.
     pub abnormal: usize,
-    /// Whether requests still fail, and not just by chance.
-    pub is_down: bool,
+    /// Whether requests still fail, and whether the throughput is still low, and not just by chance.
+    pub is_failing: bool,
+    pub is_slow: bool,
     pub has_backlog: bool,
+    /// Whether it has a backlog that has grown in each quarter. In a single run, that may be chance.
+    pub is_growing: bool,
     /// The share of the backlog that has gone between the second quarter and the last. It is negative if the backlog grows.
     pub shrinkage: f64,
 }
@@ -36,25 +39,40 @@ impl Ending {
     /// Judges the four quarters of a watch. The first is left out of the trend, because it still shows the fault itself.
     pub fn of(quarters: &[Window], norm: &Norm, seed: u64, watch: f64) -> Self {
         let (second, third, last) = (&quarters[1], &quarters[2], &quarters[3]);
+        let backlog = match (second.age, third.age, last.age) {
+            _ if norm.has_long_queue(third) => Some([second.queue, third.queue, last.queue]),
+            (Some(second), Some(age), Some(last)) if norm.has_late_replies(third) => {
+                Some([second, age, last])
+            }
+            _ => None,
+        };
         let lost = |before: f64, after: f64| (1.0 - after / before.max(1e-9)).max(-1.0);
-        let shrinkage = match second.age.zip(last.age) {
-            _ if norm.has_long_queue(third) => lost(second.queue, last.queue),
-            Some((before, after)) if norm.has_late_replies(third) => lost(before, after),
+        let shrinkage = match backlog {
+            Some([before, _, after]) => lost(before, after),
             // Without a backlog only the failures can show a recovery. They are noisy, so only a steep fall counts.
-            _ => Some(lost(second.all.failing(), last.all.failing()))
+            None => Some(lost(second.all.failing(), last.all.failing()))
                 .filter(|it| *it > 2.0 * CLEARLY)
                 .unwrap_or(0.0),
         };
 
+        let lasts = |is: fn(&Norm, &Window) -> bool| quarters[1..].iter().all(|it| is(norm, it));
         Self {
             seed,
             watch,
             last: last.clone(),
             abnormal: quarters.iter().rev().take_while(|it| norm.is_abnormal(it)).count(),
-            is_down: norm.fails(last) && (norm.fails(third) || norm.has_backlog(last)),
+            is_failing: norm.fails(last) && (norm.fails(third) || norm.has_backlog(last))
+                || lasts(Norm::fails_unusually),
+            is_slow: lasts(Norm::is_slow),
             has_backlog: norm.has_backlog(last),
+            is_growing: backlog.is_some_and(|it| it.is_sorted_by(|before, after| before < after)),
             shrinkage,
         }
+    }
+
+    /// Whether the clients still suffer from the fault.
+    pub const fn is_down(&self) -> bool {
+        self.is_failing || self.is_slow
     }
 
     pub fn is_clearly_draining(&self) -> bool {
@@ -63,8 +81,20 @@ impl Ending {
 
     /// Whether this run alone looks like a lasting outage.
     pub fn is_stuck(&self) -> bool {
-        self.is_down && !self.is_clearly_draining()
+        self.is_down() && !self.is_clearly_draining()
     }
+}
+
+/// Whether the backlog keeps growing in those of the runs that end with one. A backlog may also be steady and harmless, as
+/// that of a new leader on a slower machine is, and chance then makes it grow in some runs.
+pub fn keeps_growing(endings: &[Ending]) -> bool {
+    let backed_up: Vec<&Ending> = endings.iter().filter(|it| it.has_backlog).collect();
+    let growing = backed_up.iter().filter(|it| it.is_growing).count();
+    if growing < 2 || 2 * growing <= backed_up.len() {
+        return false;
+    }
+    let growth = Estimate::of(&backed_up.iter().map(|it| -it.shrinkage).collect::<Vec<_>>());
+    growth.mean > BARELY.max(1.5 * growth.half_width)
 }
 
 /// What several runs that are down have in common.

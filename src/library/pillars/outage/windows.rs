@@ -47,11 +47,19 @@ pub struct Window {
     /// The mean age of the attempts that got their replies in the period, even if their clients had given up. It shows
     /// a backlog inside an actor, which no queue of the simulator holds.
     pub age: Option<f64>,
+    /// The answered requests per millisecond, if clients wait for their responses. Such clients send fewer requests to a
+    /// slow system, which may therefore collapse without a single failure.
+    pub throughput: Option<f64>,
 }
 
 impl Window {
     pub fn count(&self, group: &Group) -> Count {
         self.groups.get(group).copied().unwrap_or_default()
+    }
+
+    /// The mean number of those clients that wait for a response, by Little's law.
+    pub fn waiting(&self) -> f64 {
+        self.throughput.unwrap_or(0.0) * self.age.unwrap_or(0.0)
     }
 }
 
@@ -85,11 +93,13 @@ pub fn windows(probe: &Probe, period: Range<f64>, count: usize, patience: f64) -
         let nodes = (0..traffic.nodes).map(Group::Node);
         let groups = nodes.chain(traffic.calls.iter().cloned().map(Group::Call));
         let queues = traffic.occupancy.iter().chain(&traffic.disks);
+        let all = counts[at][..traffic.nodes].iter().copied().fold(Count::default(), Count::plus);
         Window {
-            all: counts[at][..traffic.nodes].iter().copied().fold(Count::default(), Count::plus),
+            all,
             groups: groups.zip(counts[at].iter().copied()).collect(),
             queue: queues.map(|it| it.waiting.mean(&during)).sum(),
             age: (ages[at].1 > 0.0).then(|| ages[at].0 / ages[at].1),
+            throughput: traffic.is_closed.then(|| all.answered() as f64 / length),
         }
     };
     (0..count).map(window).collect()

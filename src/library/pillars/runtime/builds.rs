@@ -69,7 +69,7 @@ impl Builds {
         // SAFETY: the library's initialisers are the user's code, which is trusted like the code of a cell.
         let loaded = unsafe { pillars_unix::load(&path.to_string_lossy()) }?;
         if !self.images.contains_key(path)
-            && let Some(image) = Image::of(path)
+            && let Some(image) = crate::effects::unnoticed(|| Image::of(path))
         {
             self.redirect(&image);
             self.images.insert(path.to_owned(), image);

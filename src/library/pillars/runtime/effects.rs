@@ -41,7 +41,8 @@ thread_local! {
 /// Begins to watch all code in this process, C libraries too.
 #[cfg(target_os = "linux")]
 pub(crate) fn watch() {
-    use pillars_unix::{Effect, Observer};
+    use crate::inputs::{self, Kind};
+    use pillars_unix::{Aspect, Effect, Observer};
 
     /// The run for which this thread works. The simulations' pool of threads serves the current one.
     fn owner() -> u64 {
@@ -55,7 +56,13 @@ pub(crate) fn watch() {
         }
         let _paused = crate::allocator::paused(true);
         match effect {
-            Effect::Read => _ = HAS_READ.fetch_or(owner() == RUN.load(Relaxed), Relaxed),
+            Effect::Read(aspect, path) => {
+                HAS_READ.fetch_or(owner() == RUN.load(Relaxed), Relaxed);
+                match aspect {
+                    Aspect::Content => inputs::note_file(Kind::Content, path),
+                    Aspect::Status => inputs::note_file(Kind::Status, path),
+                }
+            }
             Effect::Write(path) => before_effect(owner(), Some(path)),
             Effect::Other => before_effect(owner(), None),
         }

@@ -32,6 +32,7 @@ pub fn main() {
     let _paused = allocator::paused(true);
     pillars_unix::unbuffer_c_output();
     surroundings::watch();
+    crate::inputs::begin();
     // Block the progress signal on this thread, because it would interrupt a cell that waits on a socket.
     pillars_unix::listen_for(pillars_unix::Signal::Sign, false);
     cell::prepare();

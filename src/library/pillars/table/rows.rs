@@ -188,6 +188,7 @@ impl Table {
         let mut table = self.clone();
         // The resolution is that of the arrivals as they were logged.
         table.resolution = self.resolution.filter(|_| !name.eq_ignore_ascii_case("arrival"));
+        table.in_seconds.take_if(|converted| converted == name);
         match table.columns.iter_mut().find(|(other, _)| other == name) {
             Some((_, replaced)) => *replaced = column,
             None => table = table.with(name, column),

@@ -89,7 +89,8 @@ impl Table {
         }
         let begins: Vec<f64> = found.keys().map(|span| *span as f64 * seconds).collect();
         let groups = found.into_values().collect();
-        Self::new(&format!("{values} over time")).numbers(time, &begins).summed(groups)
+        let table = Self::new(&format!("{values} over time")).numbers(time, &begins);
+        Self { in_seconds: Some(time.to_owned()), ..table.summed(groups) }
     }
 
     fn summed(self, mut groups: Vec<Vec<f64>>) -> Self {

@@ -3,6 +3,9 @@
 /// The formats that are units of time, each with how many of them make a second.
 pub(super) const UNITS: [(&str, f64); 4] = [("s", 1.0), ("ms", 1e3), ("us", 1e6), ("ns", 1e9)];
 
+/// The larger units, in which no clock counts the time since 1970.
+const LARGER_UNITS: [(&str, f64); 3] = [("min", 60.0), ("h", 3600.0), ("d", DAY)];
+
 /// The length of a day in seconds.
 pub(super) const DAY: f64 = 86_400.0;
 
@@ -13,6 +16,8 @@ const MONTHS: [&str; 12] =
 pub(super) enum Format {
     /// As numbers, of which so many make a second.
     Unit(f64),
+    /// As numbers, each of which stands for so many seconds.
+    LargerUnit(f64),
     /// With fields such as `%Y`.
     Pattern(String),
 }
@@ -23,14 +28,17 @@ impl Format {
         if let Some((_, unit)) = UNITS.iter().find(|(name, _)| *name == format.replace('µ', "u")) {
             return Ok(Self::Unit(*unit));
         }
+        if let Some((_, seconds)) = LARGER_UNITS.iter().find(|(name, _)| *name == format) {
+            return Ok(Self::LargerUnit(*seconds));
+        }
         let fields: Vec<&str> = format.split('%').skip(1).collect();
         let has =
             |letters: &str| fields.iter().any(|field| field.starts_with(|it| letters.contains(it)));
         let is_known = |field: &&str| field.starts_with(|it| "YymbdHMSfFTz".contains(it));
         if fields.is_empty() || !fields.iter().all(is_known) {
             return Err(format!(
-                "`{format}` is not a format; give \"s\", \"ms\", \"us\" or \"ns\", or a pattern of %Y, %y, %m, %b, %d, \
-                 %H, %M, %S, %f, %F, %T and %z, such as \"%y%m%d\""
+                "`{format}` is not a format; give \"s\", \"ms\", \"us\", \"ns\", \"min\", \"h\" or \"d\", or a pattern of \
+                 %Y, %y, %m, %b, %d, %H, %M, %S, %f, %F, %T and %z, such as \"%y%m%d\""
             ));
         }
         if has("Yymbd") && !(has("Yy") && has("mb") && has("d")) {
@@ -61,10 +69,22 @@ impl Format {
     /// The seconds since 1970 or, if the format has no date, since midnight.
     pub(super) fn read(&self, text: &str) -> Option<f64> {
         match self {
-            Self::Unit(unit) => {
-                text.trim().parse().ok().filter(|it: &f64| it.is_finite()).map(|it| it / unit)
-            }
             Self::Pattern(pattern) => Rest(text.trim()).read(pattern),
+            _ => text
+                .trim()
+                .parse()
+                .ok()
+                .filter(|it: &f64| it.is_finite())
+                .map(|it| self.in_seconds(it)),
+        }
+    }
+
+    /// Converts a number in this unit. A pattern has no unit, and gives NaN.
+    pub(super) fn in_seconds(&self, number: f64) -> f64 {
+        match self {
+            Self::Unit(per_second) => number / per_second,
+            Self::LargerUnit(seconds) => number * seconds,
+            Self::Pattern(_) => f64::NAN,
         }
     }
 }

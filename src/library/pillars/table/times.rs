@@ -1,6 +1,7 @@
 //! Columns of times. A column that the reader of its file left as numbers or texts is converted if it has exactly one
 //! plausible reading.
 
+use super::named_unit::unit_in;
 use super::rows::is_missing;
 use super::time_format::{DAY, Format, UNITS};
 use super::{Column, Table, Times, Value};
@@ -43,6 +44,7 @@ impl Table {
     /// |---|---|
     /// | `1772442000`, `1772442000000` | seconds, milliseconds, microseconds or nanoseconds since 1970, by their size |
     /// | `12.5` | seconds |
+    /// | numbers under a name with a unit, such as `elapsed_ms` or `wait (min)` | that unit |
     /// | `20260302`, `202603020900`, `20260302090000`, `20260302T090000Z` | the date and time that they spell |
     /// | `8:10:05`, `8:10:05.5 PM`, `36:10:05` | seconds since midnight, or a duration |
     ///
@@ -56,7 +58,8 @@ impl Table {
     }
 
     /// Returns a column of dates or times in seconds, read in the given format. The format is the
-    /// unit of a column of numbers, `"s"`, `"ms"`, `"us"` or `"ns"`, or a pattern:
+    /// unit of a column of numbers, `"s"`, `"ms"`, `"us"`, `"ns"`, `"min"`, `"h"` or `"d"`, or a
+    /// pattern:
     ///
     /// | field | meaning |
     /// |---|---|
@@ -124,6 +127,7 @@ impl Table {
         let column = self.named(caller, name).as_ref();
         let seconds = match own_times(column) {
             Some(seconds) => Ok(seconds),
+            None if self.in_seconds.as_deref() == Some(name) => Ok(numbers(column)),
             None if column.is_numeric() => of_numbers(name, column),
             None => self.of_texts(name, column),
         };
@@ -231,6 +235,9 @@ fn has_several_dates(name: &str, column: &dyn Column) -> bool {
 fn of_numbers(name: &str, column: &dyn Column) -> Result<Vec<f64>, String> {
     let mut numbers = numbers(column);
     let latest = numbers.iter().copied().fold(0.0, f64::max);
+    if let Some(seconds) = in_named_unit(name, column, &numbers)? {
+        return Ok(seconds);
+    }
     let (unit, per_second) = unit_of(latest);
     let is_plausible = latest < RUN || EPOCH.contains(&(latest / per_second));
     if let Some(dates) = spelled(name, column, &numbers, is_plausible.then_some(unit))? {
@@ -257,6 +264,40 @@ fn of_numbers(name: &str, column: &dyn Column) -> Result<Vec<f64>, String> {
     }
     numbers.iter_mut().for_each(|number| *number /= per_second);
     Ok(numbers)
+}
+
+/// Reads numbers in the unit that the column's name states. Returns `None` if there is none, or if they are too large for it.
+fn in_named_unit(
+    name: &str,
+    column: &dyn Column,
+    numbers: &[f64],
+) -> Result<Option<Vec<f64>>, String> {
+    let Some(unit) = unit_in(name) else { return Ok(None) };
+    let format = Format::new(unit)?;
+    let seconds = Vec::from_iter(numbers.iter().map(|number| format.in_seconds(*number)));
+    if seconds.iter().any(|seconds| *seconds >= EPOCH.end) {
+        return Ok(None);
+    }
+
+    // Numbers that look like times since 1970 in a larger unit would be durations of at least a week in the named one.
+    let least = numbers.iter().copied().fold(f64::INFINITY, f64::min);
+    let (by_size, per_second) = unit_of(least);
+    if by_size != unit
+        && EPOCH.contains(&(least / per_second))
+        && format.in_seconds(least) > 7.0 * DAY
+    {
+        // Despite its name, nginx's `$msec` has seconds.
+        return if name == "msec" {
+            Ok(None)
+        } else {
+            Err(two_readings(name, column, [unit, by_size]))
+        };
+    }
+    // Without brackets, `min` may also be short for a minimum.
+    if name.to_lowercase().ends_with("min") && unit == "min" {
+        return Err(two_readings(name, column, [unit, "s"]));
+    }
+    Ok(Some(seconds))
 }
 
 /// The unit in which a number is a time since 1970. As seconds, 100 billion would be in the year 5138.

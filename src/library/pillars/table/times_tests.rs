@@ -148,3 +148,40 @@ fn spelled_dates_agree_with_the_calendar() {
         integers(&spelled).times("at").iter().zip(seconds).all(|(read, at)| *read == at as f64)
     );
 }
+
+#[test]
+fn the_name_of_a_column_may_give_its_unit() {
+    let times = |name: &str, values: &[f64]| Table::new("").numbers(name, values).times(name);
+    for (names, value) in [
+        (
+            &["elapsed_ms", "elapsedMs", "Elapsed [ms]", "ms_since_start", "t (msec)", "ms"][..],
+            90e3,
+        ),
+        (&["took_us", "took (µs)", "durationMicros"], 90e6),
+        (&["latency_ns", "NANOS"], 90e9),
+        (&["wait (min)", "wait_minutes"], 1.5),
+        (&["uptime_h", "hours"], 0.025),
+        (&["elapsed_s", "seconds_min", "items", "us_east", "terms", "d"], 90.0),
+    ] {
+        for name in names {
+            assert_eq!(times(name, &[0.0, value]), [0.0, 90.0], "{name}");
+        }
+    }
+
+    // By their size alone, these would be a date and seconds since 1970.
+    assert_eq!(times("elapsed_ms", &[260_302.0]), [260.302]);
+    assert_eq!(times("elapsed_ns", &[1.5e9]), [1.5]);
+    assert_eq!(times("timestamp_ms", &[NINE * 1e3]), [NINE]);
+    assert_eq!(times("timestamp_s", &[NINE * 1e3]), [NINE]);
+    assert_eq!(times("msec", &[NINE + 0.25]), [NINE + 0.25]);
+    for (name, value) in [("timestamp_ms", NINE), ("latency_min", 2.0)] {
+        assert!(refusal(|| times(name, &[value])).contains("two ways"), "{name}");
+    }
+}
+
+#[test]
+fn the_intervals_of_a_summary_are_not_converted_twice() {
+    let table = Table::new("").numbers("at_ms", &[500.0, 12_000.0]).numbers("size", &[1.0, 2.0]);
+    let summary = table.over_time("at_ms", 10.0, "size");
+    assert_eq!([summary.column("at_ms"), summary.times("at_ms")], [[0.0, 10.0]; 2]);
+}

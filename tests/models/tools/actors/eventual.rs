@@ -192,7 +192,16 @@ fn a_counter_may_not_read_too_much() {
 data! {
     /// An observed-remove set. Each addition is tagged with its request, and a removal marks the tags that it has seen.
     #[derive(Default)]
-    struct Tagged { added: BTreeSet<(i64, Request)>, removed: BTreeSet<(i64, Request)> }
+    struct Tagged {
+        added: BTreeSet<(i64, Request)>,
+        removed: BTreeSet<(i64, Request)>,
+        /// This node's own additions, if it removes no others.
+        only: Option<BTreeSet<Request>>,
+    }
+
+    /// A multi-value store of the same design. If it hoards, a write replaces nothing.
+    #[derive(Default)]
+    struct Siblings { hoards: bool, written: BTreeSet<(u64, i64, Request)>, replaced: BTreeSet<(u64, i64, Request)> }
 }
 
 impl Actor for Tagged {
@@ -211,8 +220,14 @@ impl Actor for Tagged {
             SetCall::Contains(it) => {
                 return cx.reply(id, SetReply::Contained(members.contains(&it)));
             }
-            SetCall::Add(it) => self.added.extend([(it, id)]),
-            SetCall::Remove(it) => self.removed.extend(self.added.iter().filter(|tag| tag.0 == it)),
+            SetCall::Add(it) => {
+                self.added.insert((it, id));
+                self.only.iter_mut().for_each(|own| own.extend([id]));
+            }
+            SetCall::Remove(it) => {
+                let may_go = |id| self.only.as_ref().is_none_or(|own| own.contains(&id));
+                self.removed.extend(self.added.iter().filter(|tag| tag.0 == it && may_go(tag.1)));
+            }
         }
         cx.reply(id, SetReply::Changed);
     }
@@ -225,6 +240,68 @@ impl Actor for Tagged {
         self.added.extend(other.added);
         self.removed.extend(other.removed);
     }
+}
+
+#[test]
+fn a_set_must_remove_an_element_that_its_client_has_read() {
+    let selfish = |_| Tagged { only: Some(BTreeSet::new()), ..Tagged::default() };
+    breaks(&eventual(System::of(2, selfish)), LOSES, "remove");
+}
+
+impl Actor for Siblings {
+    type Object = MultiValueSpec;
+    type Message = Option<Self>;
+
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer(None, 100.0);
+    }
+
+    fn on_request(&mut self, id: Request, call: KeyValueCall, cx: &mut Context<Self>) {
+        let current = self.written.difference(&self.replaced).filter(|it| it.0 == call.key);
+        let current: Vec<_> = current.copied().collect();
+        match call.call {
+            RegisterCall::Read => {
+                cx.reply(id, MultiValueReply::Values(current.iter().map(|it| it.1).collect()));
+            }
+            RegisterCall::Write(value) => {
+                self.replaced.extend(current.iter().filter(|_| !self.hoards));
+                self.written.insert((call.key, value, id));
+                cx.reply(id, MultiValueReply::Written);
+            }
+            RegisterCall::CompareAndSet(..) => cx.refuse(id),
+        }
+    }
+
+    fn on_message(&mut self, _: usize, message: Option<Self>, cx: &mut Context<Self>) {
+        let Some(other) = message else {
+            cx.broadcast(Some(self.clone()));
+            return self.on_start(cx);
+        };
+        self.written.extend(other.written);
+        self.replaced.extend(other.replaced);
+    }
+}
+
+fn siblings(hoards: bool) -> System<MultiValueSpec> {
+    eventual(System::of(2, move |_| Siblings { hoards, ..Siblings::default() }))
+}
+
+#[test]
+fn a_multi_value_store_must_drop_the_values_that_were_overwritten() {
+    breaks(&siblings(true), LOSES, "overwrote it");
+    assert!(siblings(false).fuzz(1).holds());
+}
+
+#[test]
+fn the_first_sentence_of_a_model_check_has_the_bounds_of_agreement_too() {
+    let verdict = tally(0).model_check().verdict();
+    let requests = |before: &str| {
+        let words = verdict.split_once(before).unwrap_or_else(|| panic!("{verdict}")).1;
+        words.split(' ').find_map(|word| word.parse::<usize>().ok()).unwrap()
+    };
+    let (first, safety) =
+        (requests("No promise is broken in any run"), requests("Safety is checked"));
+    assert!(first <= safety && first <= requests("Progress"), "{verdict}");
 }
 
 impl Actor for Transactor {
@@ -276,7 +353,7 @@ fn any_other_object_is_checked_until_its_second_update() {
 }
 
 #[test]
-#[ignore = "models: fuzzes six correct stores with twenty seeds each"]
+#[ignore = "models: fuzzes seven correct stores with twenty seeds each"]
 fn correct_stores_raise_no_false_alarm() {
     let signed = |_| vec![CounterCall::Add(3), CounterCall::Add(-2), CounterCall::Read];
     for seed in 1..=20 {
@@ -284,6 +361,7 @@ fn correct_stores_raise_no_false_alarm() {
         let checks = [
             (*tally(0).calls(signed).fuzz(seed)).clone(),
             (*eventual(System::of(2, |_| Tagged::default())).fuzz(seed)).clone(),
+            (*siblings(false).fuzz(seed)).clone(),
             fuzzer.check(3, PnCounter::new),
             fuzzer.check(3, OrSet::new),
             fuzzer.check(3, MultiValueRegister::new),

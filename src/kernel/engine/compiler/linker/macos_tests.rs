@@ -3,8 +3,8 @@
 
 use crate::ahead::assume_success;
 use crate::compiler::{Compiler, FAST, QUICK};
-use crate::interpreter::with_loaded;
 use crate::library::{Library, Toolchain};
+use crate::loading::with_loaded;
 use crate::prepare::prepare;
 use crate::read::read;
 use crate::session::SessionState;
@@ -58,7 +58,8 @@ fn link(
         number = number.next_stored();
         let (parts, cell) = read(&Cell { code: code.as_ref().to_owned(), number }, &session);
         let writes_items = |name: &str| session.definitions.macro_writes_items(name);
-        let (parts, cell) = with_loaded(parts, cell, &checkout().join("notebooks"), &writes_items);
+        let (parts, cell, _) =
+            with_loaded(parts, cell, &checkout().join("notebooks"), &writes_items);
 
         // A cell that settles a type is compiled again after its first program.
         let mut is_linked = false;

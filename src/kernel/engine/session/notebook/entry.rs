@@ -4,7 +4,7 @@ use super::making::{Values, Visible};
 use super::rerun::Rerun;
 use super::settled::Inference;
 use super::text::{Findings, Text};
-use super::{Ending, Notebook, Place, Run};
+use super::{Ending, Notebook, Place, Run, old_code};
 use crate::parse::Split;
 use crate::session::SessionState;
 use crate::step::Step;
@@ -20,8 +20,7 @@ pub struct Entry {
     number: CellNumber,
     /// Its position, unless it is no cell of the notebook.
     at: Option<usize>,
-    /// Its text, unless there is no notebook at all.
-    text: Option<Arc<Text>>,
+    text: Arc<Text>,
 }
 
 impl Entry {
@@ -29,7 +28,7 @@ impl Entry {
         let (mut notebook, number) = (session.notebook.clone(), cell.number);
         let text = |source: &str| Text::new(source, parts, number, session);
         let Some((id, source)) = notebook.running.clone() else {
-            let text = (!notebook.places.is_empty()).then(|| Arc::new(text(&cell.code)));
+            let text = Arc::new(text(&cell.code));
             return Self { notebook, number, at: None, text };
         };
         let text = Arc::new(text(&source));
@@ -40,7 +39,7 @@ impl Entry {
         if let Some(run) = notebook.runs.get_mut(&id).filter(|run| run.text.tokens == text.tokens) {
             Arc::make_mut(run).text = text.clone();
         }
-        Self { notebook, number, at: Some(at), text: Some(text) }
+        Self { notebook, number, at: Some(at), text }
     }
 
     /// How the cell is compiled first.
@@ -62,8 +61,7 @@ impl Entry {
         before: &SessionState,
         now: &SessionState,
     ) -> Notebook {
-        let Some(text) = self.text.take() else { return self.notebook };
-        let text = Arc::new(Text::clone(&text).with_statics(&now.definitions));
+        let text = Arc::new(Text::clone(&self.text).with_statics(&now.definitions));
         let (id, notebook) = (self.id(), &mut self.notebook);
         notebook.unsettle(&id, found.map_or(&Variables::new(), |found| found.bound));
         let known = found.map(|found| text.known(found, now)).unwrap_or_default();
@@ -85,6 +83,8 @@ impl Entry {
         values.retain(|name, _| !rerun.hidden.contains(name));
         let (gone, number) = (self.left_behind(&text), self.number);
         let (mut notebook, played) = self.enter(text, true, inference, &values, rerun, now);
+        notebook.warning =
+            notebook.warning.or_else(|| old_code::warning(&played, before, &now.definitions));
         // With an outline, the margin has shown that since the edit was typed.
         let stale = (is_edit && !notebook.has_outline()).then(|| before.stale_variables());
         notebook.ending = Some(Arc::new(Ending { number, played, gone, is_edit, stale }));
@@ -92,15 +92,11 @@ impl Entry {
     }
 
     /// The notebook after the cell has failed to compile. What it defined before is then from an outdated text.
-    pub fn refused(
-        mut self,
-        rerun: &Rerun,
-        inference: Inference,
-        session: &SessionState,
-    ) -> Notebook {
-        let Some(text) = self.text.take().filter(|_| self.at.is_some()) else {
+    pub fn refused(self, rerun: &Rerun, inference: Inference, session: &SessionState) -> Notebook {
+        if self.at.is_none() {
             return self.notebook;
-        };
+        }
+        let text = self.text.clone();
         let mut values = self.notebook.values.clone();
         values.retain(|name, making| !rerun.hidden.contains(name) && session.has_value(making));
         let mut session = session.clone();

@@ -13,11 +13,10 @@ use super::text::{Class, Known, TEST, Text};
 use crate::definitions::Definitions;
 use crate::definitions::units::{Digest, Mentioned, Reach, Unit, digest};
 use crate::kinds;
-use crate::parse::{Binding, Form, Statement};
+use crate::parse::{Binding, Form, Statement, has_word, words};
 use crate::session::STATICS;
-use parking_lot::Mutex;
 use pillars_jupyter::CellId;
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Values by name.
@@ -65,6 +64,10 @@ pub struct Making {
     /// The values from before the cell that they read, and the units that they may use.
     pub inputs: Values,
     pub reaches: BTreeMap<Digest, Arc<Reach>>,
+    /// The units whose compiled code the value may keep.
+    pub code: BTreeMap<Digest, Arc<Reach>>,
+    /// Whether its type can keep code.
+    keeps_code: bool,
     /// The names of those inputs and units that came from the wrong cell.
     pub flaws: BTreeSet<String>,
     /// Whether it may lack a change, because the recovery from a crash has skipped that.
@@ -105,6 +108,14 @@ impl Making {
         Self { name: name.clone(), fingerprint: digest((self.fingerprint, name)), ..self.clone() }
     }
 
+    /// The code that a value keeps if a statement with this result makes it. A closure follows new definitions, but it may
+    /// enclose a value that does not.
+    fn code_for(&self, keeps_code: bool, may_enclose: bool) -> BTreeMap<Digest, Arc<Reach>> {
+        let own = self.reaches.iter().filter(|_| keeps_code);
+        let enclosed = self.code.iter().filter(|_| keeps_code || may_enclose);
+        own.chain(enclosed).map(|(digest, reach)| (*digest, reach.clone())).collect()
+    }
+
     /// The making by a cell that has failed somewhere.
     pub fn unfinished(&self) -> Self {
         Self { fingerprint: digest((self.fingerprint, "unfinished")), ..self.clone() }
@@ -137,6 +148,8 @@ pub struct Played {
     /// The values that it reads, and those of them that it names.
     pub inputs: Values,
     pub named: BTreeSet<String>,
+    /// Those of them that it names only to assign a new value.
+    pub overwritten: BTreeSet<String>,
     /// The units that it may use.
     pub units: BTreeMap<Digest, Arc<Unit>>,
     /// A digest of its statements' shapes, and of the signatures that they use.
@@ -164,41 +177,6 @@ impl<'a> Visible<'a> {
     pub fn new(definitions: &'a Definitions, withheld: &'a BTreeSet<Digest>) -> Self {
         let units = definitions.units().map(|unit| unit.digest).filter(|it| !withheld.contains(it));
         Self { definitions, withheld, digest: digest(Vec::from_iter(units)) }
-    }
-}
-
-/// Results by the digests of all that they depend on. The notebook is played anew after each edit, and most of it is the same.
-#[derive(Clone, Debug, Default)]
-pub struct Memo {
-    reaches: Results<Reach>,
-    pub plays: Results<Played>,
-    pub programs: Results<Definitions>,
-}
-
-#[derive(Debug, Default)]
-pub struct Results<T>(Arc<Mutex<HashMap<Digest, Arc<T>>>>);
-
-impl<T> Clone for Results<T> {
-    fn clone(&self) -> Self {
-        Self(self.0.clone())
-    }
-}
-
-impl<T> Results<T> {
-    /// With this many results, all are forgotten.
-    const MOST: usize = 10_000;
-
-    pub fn get(&self, key: Digest, make: impl FnOnce() -> T) -> Arc<T> {
-        if let Some(known) = self.0.lock().get(&key) {
-            return known.clone();
-        }
-        let made = Arc::new(make());
-        let mut all = self.0.lock();
-        if all.len() >= Self::MOST {
-            all.clear();
-        }
-        all.insert(key, made.clone());
-        made
     }
 }
 
@@ -259,6 +237,12 @@ impl Notebook {
         let made = play.own.into_iter().map(|(name, making)| (name, Arc::new(making))).collect();
         Played { made, output, errors: digest((output, needed.texts)), ..play.played }
     }
+}
+
+/// The variable to which a statement such as `system = build();` assigns a value without using the old one.
+fn overwritten_by(statement: &Statement) -> Option<&String> {
+    let (name, value) = statement.flow.tokens.split_once(" = ")?;
+    statement.assigns.get(name).filter(|_| !has_word(value, name))
 }
 
 /// A cell that is being played.
@@ -377,9 +361,15 @@ impl Play<'_> {
         let shape = digest((code, Vec::from_iter(named.iter().map(|it| it.shape))));
         let named = named.iter().map(|it| it.name.clone()).filter(|it| !self.own.contains_key(it));
         let named: Vec<String> = named.collect();
+        let overwritten = overwritten_by(statement);
+        self.played
+            .overwritten
+            .extend(overwritten.filter(|it| !self.played.named.contains(*it)).cloned());
         self.played.named.extend(named);
         self.played.shape = digest((self.played.shape, code));
-        let result = Making { types, shape, ..self.result(tokens, &uses, reach) };
+        let kept = uses.keys().filter(|it| Some(*it) != overwritten).filter_map(|it| self.get(it));
+        let code = kept.flat_map(|it| it.code.clone()).collect();
+        let result = Making { types, shape, code, ..self.result(tokens, &uses, reach) };
         let bound = self.bound(statement, known, &uses, &result);
         let changed = self.changed(&uses, &bound, &result);
         self.own.extend(changed.into_iter().chain(bound).map(|it| (it.name.clone(), it)));
@@ -403,9 +393,18 @@ impl Play<'_> {
                 .chain(&statement.uses)
                 .any(|it| kinds::is_shared(it))
         };
+        // The compiler names no type for a variable that its own cell moves, for example into a closure.
+        let by_its_words = || {
+            let own = words(&statement.flow.tokens);
+            let mut all = result.units().flat_map(|it| it.mentions()).chain(&own);
+            let keeps_code =
+                all.any(|it| it == "dyn" || kinds::LIBRARY_CODE.contains(&it.as_str()));
+            Class { keeps_code, ..Class::default() }
+        };
         let making = |Binding { name, mutable }: &Binding| {
+            let class = known.classes.get(name).copied().unwrap_or_else(by_its_words);
             let Class { is_shared, is_opaque, keeps_borrows, keeps_handles, is_foreign, .. } =
-                known.classes.get(name).copied().unwrap_or_default();
+                class;
             let is_shared = is_shared || is_opaque && may_hide_state();
             let is_kept = |(name, evidence): &(&String, &Option<Evidence>)| {
                 keeps_borrows && evidence.is_some()
@@ -419,6 +418,8 @@ impl Play<'_> {
                 .chain(first_shared.filter(|_| is_shared));
             Making {
                 types: if is_foreign { BTreeSet::new() } else { result.types.clone() },
+                code: result.code_for(class.keeps_code, is_opaque || keeps_borrows),
+                keeps_code: class.keeps_code,
                 is_mutable: *mutable,
                 is_shared,
                 is_opaque,
@@ -449,6 +450,8 @@ impl Play<'_> {
                 is_change: own.is_none_or(|own| own.is_change),
                 evidence: handle.max(*evidence)?.max(own.map_or(Evidence::Use, |own| own.evidence)),
                 types: if old.is_opaque { &old.types | &result.types } else { old.types.clone() },
+                code: result.code_for(old.keeps_code, old.is_opaque),
+                keeps_code: old.keeps_code,
                 shape: old.shape,
                 is_mutable: old.is_mutable,
                 is_shared: old.is_shared,

@@ -182,6 +182,8 @@ pub struct Class {
     pub is_foreign: bool,
     /// Whether it is a function, and so calls the newest version of that.
     pub is_function: bool,
+    /// Whether it may point to compiled functions, which a new definition does not replace.
+    pub keeps_code: bool,
 }
 
 impl Class {
@@ -197,6 +199,7 @@ impl Class {
             keeps_handles: is_shared || is_opaque || name.contains("JoinHandle"),
             is_foreign: !is_opaque && Definitions::crates_of(name).is_empty(),
             is_function: variable.is_function(),
+            keeps_code: session.definitions.keeps_code(name),
         }
     }
 }

@@ -1,11 +1,14 @@
 //! The state of one replication, and its changes. Nothing here calls the reader's code.
 
+mod tickets;
+
 use super::filming::Filming;
 use super::measures::{Flow, Named, Tally, TimeAverage};
 use super::station::{Place, Station};
 use super::window::{Stage, Window};
 use crate::recording::{Change, Witness};
 use crate::sim::Distribution;
+use crate::sim::time::Precedence;
 use crate::sim::{Calendar, Rng, Trials};
 use std::collections::VecDeque;
 use std::pin::Pin;
@@ -46,6 +49,8 @@ pub(super) struct Demand {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum State {
     Sleeping,
+    /// The request waits for the departures of this instant, before it is admitted or rejected.
+    Arriving,
     Queued(Place),
     Serving,
     Holding,
@@ -61,8 +66,6 @@ struct Ticket {
     process: ProcessId,
     /// The number of the calendar's event for this ticket, or 0. Other events for it are cancelled.
     event: u64,
-    /// Whether the event is a time limit, which yields to the other events at its time.
-    is_limit: bool,
     demand: Demand,
     since: f64,
     is_counted: bool,
@@ -98,6 +101,8 @@ pub(super) struct Engine {
     /// The first distribution that the model has sampled from each stream.
     pub sampled: Vec<Distribution>,
     calendar: Calendar<usize>,
+    /// Whether several services have ended at this instant, so that a ready process may yet release a server.
+    has_tied_departures: bool,
     ready: VecDeque<ProcessId>,
     slots: Vec<Slot>,
     vacant_slots: Vec<usize>,
@@ -128,6 +133,7 @@ impl Engine {
             streams: Named::new(),
             sampled: vec![],
             calendar: Calendar::new(),
+            has_tied_departures: false,
             ready: VecDeque::new(),
             slots: vec![],
             vacant_slots: vec![],
@@ -278,6 +284,7 @@ impl Engine {
 
     /// Handles events until a process can go on, and returns it. Returns `None` if the replication
     /// is complete or no event is left.
+    #[inline(always)]
     pub fn next_process(&mut self) -> Option<(ProcessId, Body)> {
         if self.has_filmed_enough() {
             return None;
@@ -292,194 +299,15 @@ impl Engine {
                     return Some((process, body));
                 }
             } else {
-                let ticket = self.calendar.next()?;
-                if self.tickets[ticket].event == self.calendar.latest() {
-                    self.happen(ticket);
+                loop {
+                    self.next_event()?;
+                    // No process goes on before all services of the instant have ended.
+                    if !self.calendar.has_due_before(Precedence::Fault) {
+                        break;
+                    }
+                    self.has_tied_departures = true;
                 }
             }
-        }
-    }
-}
-
-/// Waits, for time and for resources.
-impl Engine {
-    /// Returns the ticket of a wait of `delay`, which is endless if the delay is infinite.
-    pub fn sleep(&mut self, delay: f64, is_limit: bool) -> usize {
-        let ticket = self.issue(Ticket { state: State::Sleeping, ..Ticket::default() });
-        self.schedule(ticket, delay, is_limit);
-        ticket
-    }
-
-    /// Returns the ticket of a request to a resource.
-    pub fn request(&mut self, demand: Demand) -> usize {
-        let (since, clock, is_counted) = (self.now, self.clock(), self.is_counting());
-        let state = State::Refused;
-        let ticket = self.issue(Ticket { state, demand, since, is_counted, ..Ticket::default() });
-        // A customer's request needs no entry of its own, because the customer is outstanding.
-        let is_outstanding = self.cohort().is_none() && self.window.stage != Stage::RunOut;
-        let station = &mut self.stations.items[demand.station];
-        if let Some(filming) = &mut self.filming {
-            filming.asks(since, self.running.map(|it| it.slot), ticket, demand.station);
-            let change = if station.is_full() { Change::IsRejected } else { Change::Joins };
-            filming.sees(since, ticket, change);
-        }
-        station.flow.arrivals += f64::from(is_counted);
-        station.unanswered += 1;
-        if station.is_full() {
-            station.rejected += f64::from(is_counted);
-            return ticket;
-        }
-        station.flow.present.add(clock, 1.0);
-        self.tickets[ticket].is_outstanding = is_outstanding;
-        self.outstanding += usize::from(is_outstanding);
-        if station.busy < station.servers {
-            self.grant(ticket);
-        } else {
-            let place = station.enqueue(clock, demand.priority, ticket);
-            self.tickets[ticket].state = State::Queued(place);
-            self.schedule(ticket, demand.patience, true);
-        }
-        ticket
-    }
-
-    /// Returns the state of a ticket, and has the running process resumed when it changes.
-    pub fn watch(&mut self, ticket: usize) -> State {
-        let ticket = &mut self.tickets[ticket];
-        ticket.process = self.running.unwrap_or_default();
-        ticket.state
-    }
-
-    /// Gives up a ticket, with its event, its place in a queue or its server.
-    pub fn discard(&mut self, ticket: usize) {
-        match self.tickets[ticket].state {
-            State::Queued(place) => self.renege(ticket, place),
-            State::Serving => self.release(ticket, false),
-            State::Holding => self.release(ticket, !self.is_cancelling),
-            State::Sleeping | State::Done | State::Refused => {}
-        }
-        self.settle(ticket);
-        self.tickets[ticket].event = 0;
-        self.vacant_tickets.push(ticket);
-    }
-
-    fn issue(&mut self, ticket: Ticket) -> usize {
-        let Some(index) = self.vacant_tickets.pop() else {
-            self.tickets.push(ticket);
-            return self.tickets.len() - 1;
-        };
-        self.tickets[index] = ticket;
-        index
-    }
-
-    fn schedule(&mut self, ticket: usize, delay: f64, is_limit: bool) {
-        if delay == f64::INFINITY {
-            return;
-        }
-        if self.calendar.len() > 2 * self.tickets.len() + 1_000 {
-            self.purge();
-        }
-        self.calendar.schedule_at(self.now + delay, ticket);
-        let ticket = &mut self.tickets[ticket];
-        (ticket.event, ticket.is_limit) = (self.calendar.scheduled(), is_limit);
-    }
-
-    /// Removes the cancelled events. Otherwise long time limits would pile up in the calendar.
-    #[cold]
-    fn purge(&mut self) {
-        let (mut old, mut kept) = (std::mem::take(&mut self.calendar), vec![]);
-        while let Some(ticket) = old.next() {
-            kept.extend((self.tickets[ticket].event == old.latest()).then(|| (old.now(), ticket)));
-        }
-        for (time, ticket) in kept {
-            self.calendar.schedule_at(time, ticket);
-            self.tickets[ticket].event = self.calendar.scheduled();
-        }
-    }
-
-    /// Handles the event of a ticket.
-    fn happen(&mut self, ticket: usize) {
-        if self.calendar.now() > self.now {
-            (self.now, self.calls) = (self.calendar.now(), 0);
-            if self.window.is_timed && self.window.stage != Stage::RunOut {
-                self.progress = if self.window.to.is_finite() { self.steps } else { 0 };
-            }
-            self.window.advance(self.now);
-        }
-        let Ticket { state, process, is_limit, .. } = self.tickets[ticket];
-        if is_limit && self.calendar.upcoming() == Some(self.now) {
-            return self.schedule(ticket, 0.0, false);
-        }
-        self.ready.push_back(process);
-        self.tickets[ticket].state = match state {
-            State::Queued(place) => {
-                self.renege(ticket, place);
-                State::Refused
-            }
-            State::Serving => {
-                self.release(ticket, true);
-                State::Done
-            }
-            _ => State::Done,
-        };
-    }
-
-    /// Gives a free server to a request.
-    fn grant(&mut self, ticket: usize) {
-        let Ticket { demand, since, is_counted, .. } = self.tickets[ticket];
-        self.film(ticket, Change::Starts { server: None, work: demand.service });
-        let station = &mut self.stations.items[demand.station];
-        station.busy += 1;
-        (station.unanswered, station.last_grant) = (0, self.now);
-        if is_counted {
-            station.waits.record(self.now - since);
-        }
-        if let Some(service) = demand.service {
-            station.was_kept = true;
-            self.tickets[ticket].state = State::Serving;
-            self.schedule(ticket, service, false);
-        } else {
-            (self.tickets[ticket].state, self.tickets[ticket].event) = (State::Holding, 0);
-            self.settle(ticket);
-        }
-    }
-
-    /// Frees the server of a request, and gives it to the next one.
-    fn release(&mut self, ticket: usize, is_complete: bool) {
-        let (Ticket { demand, since, is_counted, .. }, clock) =
-            (self.tickets[ticket], self.clock());
-        self.film(ticket, if is_complete { Change::Finishes } else { Change::GivesUp });
-        let station = &mut self.stations.items[demand.station];
-        station.busy -= 1;
-        station.flow.present.add(clock, -1.0);
-        let flow = &mut station.flow;
-        flow.completions += f64::from(is_complete && self.window.stage == Stage::Observation);
-        match (is_counted, is_complete) {
-            (true, true) => flow.times.record(self.now - since),
-            (true, false) => flow.abandoned += 1.0,
-            (false, _) => {}
-        }
-        if let Some((_, next)) = station.queue.pop_first() {
-            station.waiting.add(clock, -1.0);
-            self.grant(next);
-            if self.tickets[next].state == State::Holding {
-                self.ready.push_back(self.tickets[next].process);
-            }
-        }
-    }
-
-    fn renege(&mut self, ticket: usize, place: Place) {
-        let (Ticket { demand, is_counted, .. }, clock) = (self.tickets[ticket], self.clock());
-        self.film(ticket, Change::GivesUp);
-        let station = &mut self.stations.items[demand.station];
-        station.queue.remove(&place);
-        station.waiting.add(clock, -1.0);
-        station.flow.present.add(clock, -1.0);
-        station.flow.abandoned += f64::from(is_counted);
-    }
-
-    fn settle(&mut self, ticket: usize) {
-        if std::mem::take(&mut self.tickets[ticket].is_outstanding) {
-            self.settle_outstanding();
         }
     }
 }

@@ -86,21 +86,26 @@ fn execute(engine: Engine, model: &dyn Fn(Run)) -> Entered {
     watched(|| model(run));
     // The engine knows which process each event is for, so wakers are not needed.
     let mut context = Context::from_waker(Waker::noop());
-    let mut next = run.with(PLACE, Engine::next_process);
-    while let Some((process, mut body)) = next {
+    let mut ran = None;
+    while let Some(Some((process, mut body))) = run.if_current(|engine| switch(engine, ran.take()))
+    {
         let is_pending = watched(|| body.as_mut().poll(&mut context).is_pending());
-        let rest = is_pending.then_some(body);
+        ran = Some((process, is_pending.then_some(body)));
         interrupt::tick();
-        next = run.if_current(|engine| switch(engine, process, rest)).flatten();
     }
     entered
 }
 
-/// Suspends or ends the process that has run, and returns the next one.
-fn switch(engine: &mut Engine, ran: ProcessId, rest: Option<Body>) -> Option<(ProcessId, Body)> {
-    match rest {
-        Some(body) => engine.suspend(ran, body),
-        None => engine.end(ran, true),
+/// Suspends or ends the process that has run, if one has, and returns the next one.
+#[inline(always)]
+fn switch(
+    engine: &mut Engine,
+    ran: Option<(ProcessId, Option<Body>)>,
+) -> Option<(ProcessId, Body)> {
+    match ran {
+        Some((process, Some(rest))) => engine.suspend(process, rest),
+        Some((process, None)) => engine.end(process, true),
+        None => {}
     }
     check_progress(engine);
     engine.next_process()

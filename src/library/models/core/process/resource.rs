@@ -9,7 +9,8 @@ use std::task::{Context, Poll};
 
 /// Identical servers with one queue, made by [`Simulation::resource`](super::Simulation::resource).
 /// Requests are served by priority, and those of equal priority in their order of arrival. A
-/// service is never preempted.
+/// service is never preempted. A server that becomes free at the instant of a request is free for that
+/// request, unless others are waiting; [`Simulation`](super::Simulation) has the rule for simultaneous events.
 ///
 /// | a process that | calls | or, if it may be turned away |
 /// |---|---|---|
@@ -88,17 +89,17 @@ impl Resource {
     /// Returns the number of requests that are waiting now.
     #[track_caller]
     pub fn queue_length(self) -> usize {
-        let place = "Resource::queue_length";
-        self.run.with(place, |engine| engine.stations.items[self.index].queue.len())
+        self.run.with("Resource::queue_length", |engine| {
+            let station = &engine.stations.items[self.index];
+            station.present().saturating_sub(station.servers)
+        })
     }
 
     /// Returns the number of requests that are waiting or in service now.
     #[track_caller]
     pub fn number_in_system(self) -> usize {
-        self.run.with("Resource::number_in_system", |engine| {
-            let station = &engine.stations.items[self.index];
-            station.queue.len() + station.busy
-        })
+        let place = "Resource::number_in_system";
+        self.run.with(place, |engine| engine.stations.items[self.index].present())
     }
 
     #[track_caller]
@@ -159,7 +160,7 @@ impl Request {
                     let held = Held { run, ticket, station: demand.station, step: engine.steps };
                     return Poll::Ready(Answer::Acquired(held));
                 }
-                State::Sleeping | State::Queued(_) | State::Serving => {
+                State::Sleeping | State::Arriving | State::Queued(_) | State::Serving => {
                     self.phase = Phase::Waiting(ticket);
                     return Poll::Pending;
                 }

@@ -14,6 +14,7 @@ use crate::checks::{at_least, finite, not_negative, positive, several, time_limi
 use crate::doubt::{Cause, Doubt};
 use crate::recording::Recording;
 use crate::sim::Rng;
+use crate::sim::time::Precedence;
 use crate::sim::{Distribution, Trials, replicate};
 use crate::watchdog::Watch;
 use std::ops::Range;
@@ -35,6 +36,12 @@ use std::rc::Rc;
 /// A request to a [`Resource`] can have a `priority` and limited `patience`. For a load that changes over
 /// time, [`Simulation::arrivals_by`] takes the same `Arrivals` as a `Scenario`, and [`Simulation::observe`]
 /// measures a fixed period instead of a steady state.
+///
+/// **Simultaneous events** have the same order as in a `Queue` or a `Scenario`. First services end, then waits
+/// end, then timeouts and patience expire, and finally customers arrive. A request that finds all servers busy
+/// counts as an arrival, so it gets a server or a place that becomes free at the same instant. Events of one kind
+/// happen in the order in which they were scheduled. Rounding plays no part: three waits of 0.1 end together
+/// with one of 0.3.
 ///
 /// ```
 /// # use pillars_core::{process::Simulation, sim::Distribution, sim::Trials};
@@ -169,7 +176,7 @@ impl Simulation {
             let stream = self.0.with(PLACE, |engine| engine.stream(&name).uniform().to_bits());
             let mut coming = arrivals.begin(Rng::new(stream, 0, &name));
             while let Some(gap) = Some(coming.next()).filter(|gap| gap.is_finite()) {
-                self.wait(gap).await;
+                Wait::new(self.0, gap, Precedence::Arrival).await;
                 self.start(PLACE, Some(&name), body());
             }
         };
@@ -183,7 +190,8 @@ impl Simulation {
         positive(PLACE, "mean gap", gaps.mean().min(f64::MAX));
         let source = async move {
             loop {
-                self.wait(self.0.with(PLACE, |engine| gaps.sample(engine.stream(&name)))).await;
+                let gap = self.0.with(PLACE, |engine| gaps.sample(engine.stream(&name)));
+                Wait::new(self.0, gap, Precedence::Arrival).await;
                 self.start(PLACE, Some(&name), body());
             }
         };
@@ -229,7 +237,7 @@ impl Simulation {
     /// If the delay is negative or not finite.
     #[track_caller]
     pub fn wait(self, delay: f64) -> Wait {
-        Wait::new(self.0, not_negative("Simulation::wait", "delay", delay), false)
+        Wait::new(self.0, not_negative("Simulation::wait", "delay", delay), Precedence::Timer)
     }
 
     /// Waits for `work`, but for at most `limit` units of time:
@@ -249,7 +257,7 @@ impl Simulation {
 
     #[track_caller]
     fn limit(self, limit: f64) -> Wait {
-        Wait::new(self.0, time_limit("Simulation::timeout", "limit", limit), true)
+        Wait::new(self.0, time_limit("Simulation::timeout", "limit", limit), Precedence::Limit)
     }
 
     /// Waits until one of the processes has ended, and gives its index:

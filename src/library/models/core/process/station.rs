@@ -14,6 +14,8 @@ pub(super) struct Station {
     pub room: Option<usize>,
     /// The tickets of the waiting requests.
     pub queue: BTreeMap<Place, usize>,
+    /// The number of requests of this instant that have yet to be admitted or rejected.
+    pub arriving: usize,
     /// The number of requests that have ever joined the queue.
     joined: u64,
     /// The number of requests since a server was last given to one.
@@ -36,6 +38,13 @@ impl Station {
 
     pub fn is_full(&self) -> bool {
         self.busy == self.servers && self.room.is_some_and(|room| self.queue.len() >= room)
+    }
+
+    /// The number of requests that wait or are in service, with the arriving ones for which there is room.
+    pub fn present(&self) -> usize {
+        let places = self.room.map_or(usize::MAX, |room| room.saturating_add(self.servers));
+        let admitted = self.queue.len() + self.busy;
+        admitted + self.arriving.min(places.saturating_sub(admitted))
     }
 
     pub fn enqueue(&mut self, clock: f64, priority: f64, ticket: usize) -> Place {

@@ -2,6 +2,7 @@
 
 use super::current::Run;
 use super::engine::{ProcessId, State};
+use crate::sim::time::Precedence;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
@@ -31,23 +32,27 @@ impl Phase {
 pub struct Wait {
     run: Run,
     delay: f64,
-    is_limit: bool,
+    precedence: Precedence,
     phase: Phase,
 }
 
 impl Wait {
-    pub(super) fn new(run: Run, delay: f64, is_limit: bool) -> Self {
-        Self { run, delay, is_limit, phase: Phase::NotAwaited }
+    pub(super) fn new(run: Run, delay: f64, precedence: Precedence) -> Self {
+        Self { run, delay, precedence, phase: Phase::NotAwaited }
     }
 
     fn place(&self) -> &'static str {
-        if self.is_limit { "Simulation::timeout" } else { "Simulation::wait" }
+        if self.precedence == Precedence::Limit {
+            "Simulation::timeout"
+        } else {
+            "Simulation::wait"
+        }
     }
 
     fn is_over(&mut self) -> bool {
         self.run.with(self.place(), |engine| {
             let ticket = match self.phase {
-                Phase::NotAwaited => engine.sleep(self.delay, self.is_limit),
+                Phase::NotAwaited => engine.sleep(self.delay, self.precedence),
                 Phase::Waiting(ticket) => ticket,
                 Phase::Over => return true,
             };

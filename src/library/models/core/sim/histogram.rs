@@ -28,7 +28,12 @@ pub struct Histogram {
     first: usize,
     zeros: u64,
     total: u64,
+    /// The positive values with their counts, if a [`Recorder`] has found that each bin holds only one.
+    atoms: Vec<(f32, u32)>,
 }
+
+/// The share by which two values may differ through rounding.
+const SAME: f32 = 1e-6;
 
 impl Histogram {
     /// Adds a value, which must be at least 0.
@@ -76,6 +81,17 @@ impl Histogram {
         (above as f64 + inside) / self.total as f64
     }
 
+    /// The number of values above `t`. It is exact if they are multiples of a unit, as with constant times. Many values
+    /// may then equal `t`, and spreading them over their bin would count some of them.
+    #[doc(hidden)]
+    pub fn count_above(&self, t: f64) -> f64 {
+        if self.atoms.is_empty() {
+            return self.above(t);
+        }
+        let above = self.atoms.iter().filter(|(value, _)| *value > t as f32 * (1.0 + SAME));
+        above.map(|(_, count)| f64::from(*count)).sum()
+    }
+
     /// Returns the `p`-quantile, the value that a share `p` of all values does not exceed, for 0 <=
     /// p < 1. `quantile(0.99)` is the 99th percentile.
     pub fn quantile(&self, p: f64) -> f64 {
@@ -98,6 +114,7 @@ impl Histogram {
         }
         self.zeros += other.zeros;
         self.total += other.total;
+        self.atoms.clear();
     }
 
     /// Returns the number of bins, including empty ones.
@@ -192,6 +209,8 @@ pub struct Recorder {
     /// cost more than all the rest.
     counts: Vec<u32>,
     zeros: u64,
+    /// The value in each bin. It is emptied as soon as a bin has two different values.
+    values: Vec<f32>,
 }
 
 const BINS: usize = ((HIGHEST - LOWEST) >> SHIFT) as usize + 1;
@@ -204,7 +223,12 @@ impl Default for Recorder {
 
 impl Recorder {
     pub fn new() -> Self {
-        Self { counts: vec![0; BINS + 1], zeros: 0 }
+        Self { counts: vec![0; BINS + 1], zeros: 0, values: vec![] }
+    }
+
+    /// A recorder that also keeps the values for [`Histogram::count_above`], as long as they are discrete.
+    pub fn with_atoms() -> Self {
+        Self { values: vec![0.0; BINS + 1], ..Self::new() }
     }
 
     /// Adds a value, which must be at least 0.
@@ -215,6 +239,12 @@ impl Recorder {
         let at = if is_zero { BINS } else { bin(value) };
         if let Some(count) = self.counts.get_mut(at) {
             *count = count.wrapping_add(1);
+        }
+        if let Some(known) = self.values.get_mut(at) {
+            let (before, value) = (std::mem::replace(known, value as f32), value as f32);
+            if (value - before).abs() > SAME * value && before > 0.0 {
+                self.values.clear();
+            }
         }
     }
 
@@ -229,7 +259,9 @@ impl Recorder {
         let first = low / octave * octave;
         let counts = bins[first..(high / octave * octave + octave).min(BINS)].to_vec();
         let total = self.zeros + counts.iter().map(|count| u64::from(*count)).sum::<u64>();
-        Histogram { counts, first, zeros: self.zeros, total }
+        let values = self.values.iter().copied().zip(bins.iter().copied());
+        let atoms = values.filter(|(_, count)| used(count)).collect();
+        Histogram { counts, first, zeros: self.zeros, total, atoms }
     }
 }
 

@@ -1,6 +1,7 @@
 //! The basis of every simulation: reproducible random streams, distributions, parallel
 //! replications, and estimates with confidence intervals.
 
+mod agenda;
 #[doc(hidden)]
 pub mod binomial;
 pub mod calendar;
@@ -29,6 +30,8 @@ mod seed;
 pub mod statistics;
 #[doc(hidden)]
 pub mod steady;
+#[doc(hidden)]
+pub mod time;
 
 pub use calendar::Calendar;
 pub use distribution::Distribution;

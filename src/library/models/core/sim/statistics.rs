@@ -173,7 +173,7 @@ impl Estimate {
         // Identical values give an interval of nearly zero width, so a gap that is only a rounding error must count as
         // 0.
         let is_rounding = gap.is_finite() && gap <= 1e-9 * self.mean.abs().max(truth.abs());
-        if is_rounding { 0.0 } else { gap / self.half_width }
+        if is_rounding || self.mean == truth { 0.0 } else { gap / self.half_width }
     }
 }
 

@@ -3,6 +3,9 @@
 //! A client that waits for each response sends few requests during an outage, so a plain count makes the outage look
 //! short (*coordinated omission*). Shares and percentiles therefore also count the requests that it would have sent at
 //! its usual pace. Each of these is taken to fare like the client's request before it or after it.
+//!
+//! A fault changes the pace in smaller ways too: it slows the responses that do come, and a client that is refused at once
+//! returns sooner than the others. Such requests count in proportion to the time that they take.
 
 use super::{Attempt, Traffic};
 use crate::doubt::{Cause, Doubt};
@@ -40,7 +43,8 @@ impl Traffic {
         let is_sent = |it: &&Attempt| {
             it.fate.is_some() && periods.iter().any(|during| during.contains(&it.first_sent))
         };
-        let sent = self.attempts.iter().filter(is_sent).map(|it| (it, 1.0));
+        let weight = self.weights();
+        let sent = self.attempts.iter().filter(is_sent).map(|it| (it, weight(it)));
         let unsent = self
             .unsent()
             .into_iter()
@@ -48,15 +52,42 @@ impl Traffic {
         sent.chain(unsent).filter(|(request, count)| *count > 0.0 && is_selected(request)).collect()
     }
 
-    /// What each client did not send after a request that failed.
+    /// What each client did not send while it waited for a request that failed.
     pub fn unsent(&self) -> Vec<Unsent<'_>> {
-        let has_failed = |it: &Attempt| it.fate.is_some() && it.latency().is_none();
-        if !self.is_closed || !self.attempts.iter().any(has_failed) {
-            return vec![];
-        }
-        let clients = self.by_client();
-        let Some(usual_gap) = usual_gap(&clients) else { return vec![] };
+        let Some((clients, usual_gap)) = self.disturbed_clients() else { return vec![] };
         clients.iter().flat_map(|requests| self.unsent_by(requests, usual_gap)).collect()
+    }
+
+    /// The number of requests for which a request stands, apart from those that are [unsent](Self::unsent).
+    pub fn weights(&self) -> impl Fn(&Attempt) -> f64 {
+        let (clients, usual_gap) = self.disturbed_clients().unwrap_or_default();
+        let kind = move |it: &Attempt| match it.latency() {
+            _ if !self.is_in_fault(it) => None,
+            Some(_) => Some(0),
+            None => (it.ended - it.first_sent <= usual_gap).then_some(1),
+        };
+        let gaps = [0, 1].map(|wanted| mean_gap(&clients, &|it| kind(it) == Some(wanted)));
+        move |request| {
+            let gap = kind(request).map(|kind| gaps[kind]).filter(|gap| gap.is_finite());
+            gap.map_or(1.0, |gap| gap / usual_gap)
+        }
+    }
+
+    /// If clients wait for their responses and some have failed: their requests, and the usual time from one to the next.
+    fn disturbed_clients(&self) -> Option<(Vec<Vec<&Attempt>>, f64)> {
+        let has_failed = |it: &Attempt| it.fate.is_some() && it.latency().is_none();
+        (self.is_closed && self.attempts.iter().any(has_failed)).then_some(())?;
+        let clients = self.by_client();
+        let gap = |in_fault| {
+            mean_gap(&clients, &|it| it.latency().is_some() && self.is_in_fault(it) == in_fault)
+        };
+        let usual_gap = gap(false).min(gap(true));
+        usual_gap.is_finite().then_some((clients, usual_gap))
+    }
+
+    fn is_in_fault(&self, request: &Attempt) -> bool {
+        let overlaps = |it: &Range<f64>| request.first_sent < it.end && it.start <= request.ended;
+        self.faults.iter().any(|(during, _)| overlaps(during))
     }
 
     /// The last attempts of each client's requests.
@@ -102,13 +133,12 @@ impl Traffic {
     }
 }
 
-/// The mean time from a request that was answered to the next of the same client.
-fn usual_gap(clients: &[Vec<&Attempt>]) -> Option<f64> {
+/// The mean time from a selected request to the next of the same client. It is infinite if there is none.
+fn mean_gap(clients: &[Vec<&Attempt>], is_selected: &dyn Fn(&Attempt) -> bool) -> f64 {
     let pairs = clients.iter().flat_map(|requests| requests.windows(2));
-    let gaps =
-        pairs.filter(|it| it[0].latency().is_some()).map(|it| it[1].first_sent - it[0].first_sent);
+    let gaps = pairs.filter(|it| is_selected(it[0])).map(|it| it[1].first_sent - it[0].first_sent);
     let (sum, count) = gaps.fold((0.0, 0.0), |(sum, count), gap| (sum + gap, count + 1.0));
-    (sum > 0.0).then_some(sum / count)
+    if sum > 0.0 { sum / count } else { f64::INFINITY }
 }
 
 /// The share of the requests of several runs that have a property.
@@ -152,15 +182,10 @@ pub fn held_up(
     let slow = CLEARLY * estimate.high();
     let (mut above, mut all) = (0.0, 0.0);
     for (run, requests) in runs.iter().zip(selected) {
-        let gap = usual_gap(&run.by_client()).unwrap_or(f64::INFINITY);
-        let is_in_fault = |it: &Attempt| {
-            run.faults
-                .iter()
-                .any(|(during, _)| it.first_sent < during.end && during.start < it.ended)
-        };
+        let gap = mean_gap(&run.by_client(), &|it| it.latency().is_some());
         for (request, count) in requests {
             // The requests that its client did not send meanwhile would have waited for the same moment.
-            let wait = request.latency().filter(|_| is_in_fault(request)).unwrap_or(0.0);
+            let wait = request.latency().filter(|_| run.is_in_fault(request)).unwrap_or(0.0);
             let is_slow = request.latency().is_none_or(|it| it > slow);
             above += count * (f64::from(is_slow) + ((wait - slow).max(0.0) / gap).floor());
             all += count * (1.0 + (wait / gap).floor());

@@ -188,6 +188,11 @@ impl Replica for Abd {
             // Compare-and-set needs consensus, which read/write registers cannot provide (Herlihy, 1991).
             RegisterCall::CompareAndSet(..) => return out.refuse(request),
         };
+        // Nobody waits for the oldest operations if their clients have given up.
+        while self.open.first_key_value().is_some_and(|(_, it)| out.has_expired(it.request)) {
+            self.open.pop_first();
+        }
+
         let (operation, key) = (self.next, call.key);
         self.next += 1;
         let newest = (Version::default(), None);

@@ -109,7 +109,8 @@ pub struct SetState {
 impl SetState {
     /// The elements of the set, in ascending order.
     pub fn elements(&self) -> BTreeSet<i64> {
-        self.added.keys().copied().filter(|element| self.contains(*element)).collect()
+        let present = self.added.iter().filter(|(_, tags)| !tags.is_subset(&self.removed));
+        present.map(|(element, _)| *element).collect()
     }
 
     /// Whether the set contains an element.

@@ -41,9 +41,11 @@ struct Open {
     request: Request,
     key: u64,
     write: Option<Stamped>,
-    /// The nodes that have answered, each with the version that it has.
+    /// The nodes that have answered. In a read, each has the version that it holds.
     answers: Vec<(usize, Option<Stamped>)>,
     is_answered: bool,
+    /// Whether it has yet to look for home nodes that need a stand-in.
+    has_timer: bool,
 }
 
 /// The messages between replicas. `operation` is the number that the requesting node gave the
@@ -51,27 +53,27 @@ struct Open {
 /// of the writer, and the value.
 #[derive(Clone, PartialEq)]
 pub enum DynamoMessage {
-    /// Requests that the receiver stores a version, as a hint for another home node if `home` names
-    /// one.
-    Keep { operation: u64, key: u64, version: (f64, usize, i64), home: Option<usize> },
+    /// Requests that the receiver stores a version, as a hint for other home nodes if `homes` names
+    /// some.
+    Keep { operation: u64, key: u64, version: (f64, usize, i64), homes: Vec<usize> },
     /// The response to `Keep`.
     Kept { operation: u64 },
     /// Requests the version that the receiver stores for a key.
     Ask { operation: u64, key: u64 },
     /// The response to `Ask`.
     Tell { operation: u64, version: Option<(f64, usize, i64)> },
-    /// Gives a home node a version that it should have.
-    Hand { key: u64, version: (f64, usize, i64) },
+    /// Gives a home node versions that it should have, each with its key.
+    Hand { versions: Vec<(u64, (f64, usize, i64))> },
     /// The response to `Hand`.
-    Handed { key: u64, version: (f64, usize, i64) },
+    Handed { versions: Vec<(u64, (f64, usize, i64))> },
 }
 
 encoded! { struct Dynamo { home, read, write, sloppy, repair, held, hints, open, next } }
-encoded! { struct Open { request, key, write, answers, is_answered } }
+encoded! { struct Open { request, key, write, answers, is_answered, has_timer } }
 encoded! {
     enum DynamoMessage {
-        Keep { operation, key, version, home }, Kept { operation }, Ask { operation, key },
-        Tell { operation, version }, Hand { key, version }, Handed { key, version }
+        Keep { operation, key, version, homes }, Kept { operation }, Ask { operation, key },
+        Tell { operation, version }, Hand { versions }, Handed { versions }
     }
 }
 
@@ -79,15 +81,19 @@ encoded! {
 impl fmt::Debug for DynamoMessage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Keep { version: (.., value), home: None, .. } => write!(f, "keep {value}"),
-            Self::Keep { version: (.., value), home: Some(home), .. } => {
-                write!(f, "keep {value} for node {home}")
-            }
+            Self::Keep { version: (.., value), homes, .. } => match homes[..] {
+                [] => write!(f, "keep {value}"),
+                [home] => write!(f, "keep {value} for node {home}"),
+                _ => write!(f, "keep {value} for nodes {homes:?}"),
+            },
             Self::Kept { .. } => write!(f, "kept"),
             Self::Ask { .. } => write!(f, "which value?"),
             Self::Tell { version: Some((.., value)), .. } => write!(f, "{value}"),
             Self::Tell { version: None, .. } => write!(f, "nothing"),
-            Self::Hand { version: (.., value), .. } => write!(f, "{value} is yours"),
+            Self::Hand { versions } => match versions[..] {
+                [(_, (.., value))] => write!(f, "{value} is yours"),
+                _ => write!(f, "{} values are yours", versions.len()),
+            },
             Self::Handed { .. } => write!(f, "thanks"),
         }
     }
@@ -120,8 +126,8 @@ impl Dynamo {
     /// Adds sloppy quorums: other nodes stand in for home nodes that do not answer within 20 ms.
     /// For each home node that has not acknowledged a write by then, a hint is stored at every node
     /// that is not a home of the key, and at the coordinator, even if W other nodes have
-    /// acknowledged the write. The hints are offered to the home node every 50 ms until it has
-    /// them.
+    /// acknowledged the write. The hints are offered to the home node every 50 ms, all in one message,
+    /// until it has them.
     pub fn sloppy(self) -> Self {
         Self { sloppy: true, ..self }
     }
@@ -131,14 +137,20 @@ impl Dynamo {
         Self { repair: false, ..self }
     }
 
-    /// The home nodes of a key: N consecutive nodes, starting at the key modulo the number of nodes.
-    fn homes(&self, key: u64, nodes: usize) -> impl Iterator<Item = usize> + use<> {
-        let first = (key % nodes as u64) as usize;
-        (0..self.home).map(move |k| (first + k) % nodes)
-    }
-
-    fn answered(&mut self, operation: u64, out: &mut Outbox<Self>) {
+    /// Counts a node's answer to an operation, with the version that the node has.
+    fn hears(
+        &mut self,
+        from: usize,
+        operation: u64,
+        version: Option<Stamped>,
+        out: &mut Outbox<Self>,
+    ) {
         let Some(open) = self.open.get_mut(&operation) else { return };
+        if open.answers.iter().any(|(node, _)| *node == from) {
+            return;
+        }
+
+        open.answers.push((from, version));
         let enough = if open.write.is_some() { self.write } else { self.read };
         if !open.is_answered && open.answers.len() >= enough {
             open.is_answered = true;
@@ -148,21 +160,76 @@ impl Dynamo {
             };
             out.reply(open.request, reply);
         }
-        // Read repair: send the newest version to each node that answered with an older one, even if it answered late.
+        // Read repair: send the newest version to each home node that answered with an older one, even if it answered late.
         if self.repair
             && open.is_answered
             && open.write.is_none()
             && let Some(newest) = newest(&open.answers)
         {
-            let (key, version) = (open.key, told(newest));
             for (node, held) in &mut open.answers {
-                if held.is_none_or(|held| newest.is_newer(&held)) {
+                let is_home = homes(open.key, self.home, out.nodes()).any(|home| home == *node);
+                if is_home && held.is_none_or(|held| newest.is_newer(&held)) {
                     *held = Some(newest);
-                    out.send(*node, DynamoMessage::Hand { key, version });
+                    out.send(
+                        *node,
+                        DynamoMessage::Hand { versions: vec![(open.key, told(newest))] },
+                    );
                 }
             }
         }
     }
+
+    /// Lets other nodes stand in for the home nodes that have not answered an operation.
+    fn finds_stand_ins(&mut self, operation: u64, out: &mut Outbox<Self>) {
+        self.open.entry(operation).and_modify(|open| open.has_timer = false);
+        let Some(open) = self.open.get(&operation) else { return };
+        // An acknowledged write needs its hints even if its client has gone.
+        if !open.is_answered && out.has_expired(open.request) {
+            return;
+        }
+
+        let (key, nodes) = (open.key, out.nodes());
+        let homes: Vec<usize> = homes(key, self.home, nodes).collect();
+        let has_answered = |node: &usize| open.answers.iter().any(|(other, _)| other == node);
+        let silent: Vec<usize> = homes.iter().copied().filter(|home| !has_answered(home)).collect();
+
+        // The nodes after the home nodes stand in. Any of them may be down too, so all of them are asked.
+        let others =
+            (0..nodes).map(|k| (homes[0] + k) % nodes).filter(|node| !homes.contains(node));
+        match open.write {
+            Some(stamped) => {
+                let version = told(stamped);
+                // A coordinator that is a home node stores hints too, because all other nodes may be unreachable.
+                let here = homes.contains(&out.node()).then(|| out.node());
+                for node in others.chain(here) {
+                    let homes: Vec<usize> =
+                        silent.iter().copied().filter(|home| *home != node).collect();
+                    if !homes.is_empty() {
+                        out.send(node, DynamoMessage::Keep { operation, key, version, homes });
+                    }
+                }
+            }
+            None if open.is_answered => {}
+            None => others.for_each(|other| out.send(other, DynamoMessage::Ask { operation, key })),
+        }
+    }
+
+    /// Offers each home node the hints that this node stores for it.
+    fn hands_off(&self, out: &mut Outbox<Self>) {
+        for home in 0..out.nodes() {
+            let hints = self.hints.range((home, 0)..=(home, u64::MAX));
+            let versions: Vec<_> = hints.map(|((_, key), held)| (*key, told(*held))).collect();
+            if !versions.is_empty() {
+                out.send(home, DynamoMessage::Hand { versions });
+            }
+        }
+    }
+}
+
+/// The home nodes of a key: `count` consecutive nodes, starting at the key modulo the number of nodes.
+fn homes(key: u64, count: usize, nodes: usize) -> impl Iterator<Item = usize> {
+    let first = (key % nodes as u64) as usize;
+    (0..count).map(move |k| (first + k) % nodes)
 }
 
 fn newest(answers: &[(usize, Option<Stamped>)]) -> Option<Stamped> {
@@ -199,6 +266,12 @@ impl Replica for Dynamo {
     }
 
     fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
+        // Nobody waits for the oldest operations if their clients' timeouts have passed.
+        let is_over = |open: &Open| out.has_expired(open.request) && !open.has_timer;
+        while self.open.first_key_value().is_some_and(|(_, open)| is_over(open)) {
+            self.open.pop_first();
+        }
+
         let (operation, key) = (self.next, call.key);
         self.next += 1;
         let write = match call.call {
@@ -206,18 +279,28 @@ impl Replica for Dynamo {
             RegisterCall::Write(value) => Some(Stamped { at: out.now(), node: out.node(), value }),
             RegisterCall::CompareAndSet(..) => return out.refuse(request),
         };
-        for node in self.homes(key, out.nodes()) {
+        for node in homes(key, self.home, out.nodes()) {
             out.send(
                 node,
                 match write {
-                    Some(stamped) => {
-                        DynamoMessage::Keep { operation, key, version: told(stamped), home: None }
-                    }
+                    Some(stamped) => DynamoMessage::Keep {
+                        operation,
+                        key,
+                        version: told(stamped),
+                        homes: vec![],
+                    },
                     None => DynamoMessage::Ask { operation, key },
                 },
             );
         }
-        let open = Open { request, key, write, answers: vec![], is_answered: false };
+        let open = Open {
+            request,
+            key,
+            write,
+            answers: vec![],
+            is_answered: false,
+            has_timer: self.sloppy,
+        };
         self.open.insert(operation, open);
         if self.sloppy {
             out.set_timer(SUSPECTED, operation);
@@ -226,45 +309,38 @@ impl Replica for Dynamo {
 
     fn message(&mut self, from: usize, message: DynamoMessage, out: &mut Outbox<Self>) {
         match message {
-            DynamoMessage::Keep { operation, key, version, home } => {
-                let stamped = heard(version);
-                match home {
-                    None => stamped.keep(&mut self.held, key),
-                    Some(home) => stamped.keep(&mut self.hints, (home, key)),
+            DynamoMessage::Keep { operation, key, version, homes } => {
+                if homes.is_empty() {
+                    heard(version).keep(&mut self.held, key);
+                }
+                for home in homes {
+                    heard(version).keep(&mut self.hints, (home, key));
                 }
                 out.send(from, DynamoMessage::Kept { operation });
             }
-            DynamoMessage::Kept { operation } => {
-                if let Some(open) = self.open.get_mut(&operation)
-                    && open.answers.iter().all(|(node, _)| *node != from)
-                {
-                    open.answers.push((from, open.write));
-                    self.answered(operation, out);
-                }
-            }
+            DynamoMessage::Kept { operation } => self.hears(from, operation, None, out),
             DynamoMessage::Ask { operation, key } => {
-                let hint = self.hints.iter().filter(|((_, other), _)| *other == key);
-                let held = self.held.get(&key).into_iter().chain(hint.map(|(_, held)| held));
+                let hints = homes(key, self.home, out.nodes())
+                    .filter_map(|home| self.hints.get(&(home, key)));
+                let held = self.held.get(&key).into_iter().chain(hints);
                 let held = held.copied().reduce(|a, b| if b.is_newer(&a) { b } else { a });
                 out.send(from, DynamoMessage::Tell { operation, version: held.map(told) });
             }
             DynamoMessage::Tell { operation, version } => {
-                if let Some(open) = self.open.get_mut(&operation)
-                    && open.answers.iter().all(|(node, _)| *node != from)
-                {
-                    open.answers.push((from, version.map(heard)));
-                    self.answered(operation, out);
+                self.hears(from, operation, version.map(heard), out);
+            }
+            DynamoMessage::Hand { versions } => {
+                for (key, version) in &versions {
+                    heard(*version).keep(&mut self.held, *key);
                 }
+                out.send(from, DynamoMessage::Handed { versions });
             }
-            DynamoMessage::Hand { key, version } => {
-                heard(version).keep(&mut self.held, key);
-                out.send(from, DynamoMessage::Handed { key, version });
-            }
-            DynamoMessage::Handed { key, version } => {
-                let is_old = |held: &Stamped| told(*held) == version;
-                self.hints.retain(|(home, other), held| {
-                    !(*home == from && *other == key && is_old(held))
-                });
+            DynamoMessage::Handed { versions } => {
+                for (key, version) in versions {
+                    if self.hints.get(&(from, key)) == Some(&heard(version)) {
+                        self.hints.remove(&(from, key));
+                    }
+                }
             }
         }
     }
@@ -272,36 +348,9 @@ impl Replica for Dynamo {
     fn timer(&mut self, name: u64, out: &mut Outbox<Self>) {
         if name == HANDS {
             out.set_timer(HANDOFF, HANDS);
-            for ((home, key), held) in &self.hints {
-                out.send(*home, DynamoMessage::Hand { key: *key, version: told(*held) });
-            }
-            return;
-        }
-        let Some(open) = self.open.get(&name) else { return };
-        let (key, write, nodes) = (open.key, open.write, out.nodes());
-        let is_answered = open.is_answered;
-        let homes: Vec<usize> = self.homes(key, nodes).collect();
-        let has_answered = |node: &usize| open.answers.iter().any(|(other, _)| other == node);
-        let silent: Vec<usize> = homes.iter().copied().filter(|home| !has_answered(home)).collect();
-        // The nodes after the home nodes stand in. Any of them may be down too, so all of them are asked.
-        let others =
-            (0..nodes).map(|k| (homes[0] + k) % nodes).filter(|node| !homes.contains(node));
-        match write {
-            Some(stamped) => {
-                let version = told(stamped);
-                // A coordinator that is a home node stores hints too, because all other nodes may be unreachable.
-                let here = homes.contains(&out.node()).then(|| out.node());
-                for node in others.chain(here) {
-                    for home in silent.iter().copied().filter(|home| *home != node) {
-                        let home = Some(home);
-                        out.send(node, DynamoMessage::Keep { operation: name, key, version, home });
-                    }
-                }
-            }
-            None if is_answered => {}
-            None => others.for_each(|other| {
-                out.send(other, DynamoMessage::Ask { operation: name, key });
-            }),
+            self.hands_off(out);
+        } else {
+            self.finds_stand_ins(name, out);
         }
     }
 

@@ -19,6 +19,7 @@ pub(super) struct Account<'a> {
     obligations: Obligations<f64>,
     /// The node and the time of each call that must still be answered.
     calls: BTreeMap<Request, (usize, f64)>,
+    crashes: Vec<f64>,
     /// The time of the latest step.
     time: f64,
     /// The period in which the nodes must have settled, and the promises "for good" that were owed in it.
@@ -35,6 +36,7 @@ impl<'a> Account<'a> {
             design,
             obligations: Obligations::new(design.promises.at_start()),
             calls: BTreeMap::new(),
+            crashes: vec![],
             time: 0.0,
             settled: scenario.settled(),
             relapsed: 0,
@@ -78,6 +80,7 @@ impl<'a> Account<'a> {
 
     pub fn crashes(&mut self, node: usize, time: f64) {
         self.time = time;
+        self.crashes.push(time);
         self.calls.retain(|_, (at, _)| *at != node);
     }
 
@@ -122,6 +125,7 @@ impl<'a> Account<'a> {
             timers.add(*delay, *is_periodic);
         }
         let seen = Seen { due: raised & counted, sighted: *sighted, ..seen };
-        Watched { seen, debts: promised.chain(called).collect(), timers }
+        let debts = promised.chain(called).collect();
+        Watched { seen, debts, crashes: self.crashes.clone(), timers }
     }
 }

@@ -218,7 +218,7 @@ impl World<'_> {
         let reply = read.answer.as_ref()?.as_ref()?;
         let is_due = self.design.must_show_updates(self.nodes.iter().all(|node| node.is_up));
         let Retention::Lost(_, why) =
-            is_due.then(|| object.retention(&self.ledger, read.request))?
+            is_due.then(|| object.retention(&self.ledger, read.request, Some(&self.crashes)))?
         else {
             return None;
         };

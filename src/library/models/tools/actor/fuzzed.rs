@@ -4,7 +4,7 @@ use super::crossing::Crossing;
 use super::design::{Design, EVERY_CALL, Menu};
 use super::interface::Service;
 use super::replay::Replay;
-use super::search::Stages;
+use super::search::{Stages, try_superseding};
 use super::starved::Starved;
 use super::step::{Action, Ending, Step};
 use super::thinned::Thinned;
@@ -130,6 +130,9 @@ impl Fuzzed {
         }
         if check.mistakes.is_empty() && walked.found.is_none() {
             walked.found = walks.under_contention(seed, effort * CONTENDED);
+        }
+        if check.mistakes.is_empty() && walked.found.is_none() {
+            walked.found = try_superseding(design);
         }
         let walks = (walked.count, usize::from(walked.found.is_some()));
         check.mistakes.extend(walked.found.as_ref().and_then(mistake_of));

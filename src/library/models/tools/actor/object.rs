@@ -20,12 +20,18 @@ pub(super) trait Object: Send + Sync {
     /// The varied calls for that request, which may refer to the `others`, and the reads.
     fn varied(&self, number: usize, others: [usize; 2]) -> Vec<Value>;
     fn kinds(&self) -> Kinds;
-    /// Whether the reply to a read shows the updates that were acknowledged before the read began.
-    fn retention(&self, ledger: &Ledger, read: Request) -> Retention;
+    /// Whether the reply to a read shows the updates that were acknowledged before the read began. `crashes`
+    /// has the times at which nodes have crashed, if these are known.
+    fn retention(&self, ledger: &Ledger, read: Request, crashes: Option<&[f64]>) -> Retention;
 
     /// Whether that reply misses such an update, if there is one and the check can tell.
-    fn misses_update(&self, ledger: &Ledger, read: Request) -> Option<bool> {
-        match self.retention(ledger, read) {
+    fn misses_update(
+        &self,
+        ledger: &Ledger,
+        read: Request,
+        crashes: Option<&[f64]>,
+    ) -> Option<bool> {
+        match self.retention(ledger, read, crashes) {
             Retention::Kept => Some(false),
             Retention::Lost(..) => Some(true),
             Retention::NoUpdates | Retention::Unknown => None,
@@ -110,12 +116,14 @@ impl<O: Service> Object for Typed<O> {
         Kinds::of::<O>()
     }
 
-    fn retention(&self, ledger: &Ledger, read: Request) -> Retention {
+    fn retention(&self, ledger: &Ledger, read: Request, crashes: Option<&[f64]>) -> Retention {
         let began = ledger
             .entries
             .iter()
             .position(|(_, it)| matches!(it, Entry::Invoked(request, ..) if *request == read));
-        began.map_or(Retention::NoUpdates, |at| retention::<O>(&history::<O>(ledger), at as f64))
+        began.map_or(Retention::NoUpdates, |at| {
+            retention::<O>(&history::<O>(ledger), at as f64, crashes)
+        })
     }
 
     fn left_out(&self, consistency: Consistency) -> Option<String> {

@@ -102,7 +102,7 @@ impl<O: Service> System<O> {
     #[doc(hidden)]
     pub fn for_probing(&self) -> Self {
         let mut system = Self::new();
-        system.design = self.design.clone();
+        (system.design, system.lists_calls) = (self.design.clone(), self.lists_calls);
         Arc::make_mut(&mut system.design).monitor = None;
         system
     }
@@ -112,7 +112,8 @@ impl<O: Service> System<O> {
     #[inline(never)]
     pub fn probe(&self, scenario: &Scenario, steps: u64) -> Probe {
         let design = &self.design;
-        let scenario = scenario.clone().roles(design.roles.sizes());
+        let scenario =
+            scenario.clone().roles(design.roles.sizes()).listing(self.lists_calls).packing();
         let scenario = scenario.ordered(design.fuzzer.is_ordered()).without_ending(steps).caught();
         if scenario.troubled().is_none() {
             scenario.check_use::<O>();
@@ -121,7 +122,8 @@ impl<O: Service> System<O> {
         let probe = Probe { steps: vec![0; design.roles.nodes()], ..Probe::default() };
         let mut prober = Prober { scenario: &scenario, probe };
         let outcome = caught(|| {
-            let (plan, mut calls) = (Plan::run(&scenario, 0, false), Calls::<O>::new());
+            let plan = Plan::run(&scenario, 0, false);
+            let mut calls = Calls::<O>::new().listed(self.simulation().menu);
             simulate(design, plan, &mut calls, None, Some(&mut prober)).with(calls).0
         });
 

@@ -105,6 +105,7 @@ impl<R: DataReplica> Program for Replicating<R> {
         let random = Rng::new(io.around.choose(0) as u64, io.node as u64, "replica");
         let out = &mut Outbox::outside(io.node, io.roles.nodes(), random.clone());
         out.set_now(io.around.now);
+        out.expired = io.around.expired;
         match cause {
             Cause::Start => self.0.start(out),
             Cause::Restart => self.0.restart(out),

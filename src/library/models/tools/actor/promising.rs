@@ -180,14 +180,18 @@ impl<O: Service> System<O> {
     /// | object | a final read returns |
     /// |---|---|
     /// | register, key-value store | the value of the last acknowledged write or compare-and-set, or of a concurrent or unanswered one |
+    /// | multi-value store | at least one such value, and no value that a client has seen and then overwritten |
     /// | counter | the sum of all acknowledged additions, and of any of the unanswered ones |
-    /// | set | every element that was added and not removed. If different clients add and remove an element, either may win |
+    /// | set | every element that was added and not removed, and none that a client has seen and then removed. Otherwise either an addition or another client's removal may win |
     /// | any other | a reply in which `Workload::lost` finds no loss |
     ///
-    /// For transactions, each key is treated as a register. A removal from a set is certain to win only if
-    /// every client that added the element has removed it again, because another client's node may not have
-    /// seen the addition. Registers are ordered by real time instead, so a last-writer-wins register can
-    /// lose an update if its clocks differ.
+    /// A client has *seen* a write or an addition if it has made it, or has read a value that only this update
+    /// can explain. If a node crashes before the client's next update, the check no longer counts on that,
+    /// because the node may have forgotten the value. Only a client's own additions to a set always count.
+    ///
+    /// Writes are also ordered by real time: a write must win against one that had ended before it began.
+    /// A last-writer-wins register therefore fails if it uses Lamport timestamps, or if its clocks differ.
+    /// For transactions, each key is treated as a register.
     ///
     /// # Panics
     /// If the system has no clients.

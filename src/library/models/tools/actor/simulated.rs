@@ -43,6 +43,9 @@ const TIMERS: usize = 10_000;
 
 struct Simulated<'a> {
     is_loaded: bool,
+    /// Whether nodes learn that requests have expired. In the fuzzer's runs they do not, because a replay has no
+    /// timeouts of clients, and because `answers_every_call` holds however long a client has to wait.
+    shows_expiry: bool,
     design: &'a Design,
     nodes: Vec<Node>,
     waiting_syncs: Vec<WaitingSyncs>,
@@ -85,6 +88,7 @@ pub(super) fn simulate<'a>(
         broken_step: None,
         started: 0,
         is_loaded: plan.scenario.can_flood(),
+        shows_expiry: !plan.scenario.is_caught || observer.is_some(),
         answered: 0,
         steps,
         is_open: false,
@@ -186,6 +190,7 @@ impl Nodes for Simulated<'_> {
         if let Some(event) = self.event(input, node, turn.now) {
             let around = &mut self.around;
             (around.now, around.wall) = (turn.now, turn.wall);
+            around.expired = if self.shows_expiry { turn.expired } else { 0 };
             around.random = Some(turn.random.clone());
             if let Some(observer) = &mut self.observer {
                 observer.before(node, &self.nodes[node], &event);

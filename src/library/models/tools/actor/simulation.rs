@@ -19,7 +19,7 @@ impl<'a, O: Service> Simulation<'a, O> {
         Self { design, load: None, menu: None }
     }
 
-    /// With the calls that the system lists for its checks.
+    /// With the calls that the system lists.
     pub(super) fn checked(design: &'a Arc<Design>) -> Self {
         let menu = design.menu.clone().map(|menu| -> Menu<O::Call> {
             Arc::new(move |number| menu(number).iter().map(|call| call.expect()).collect())
@@ -39,8 +39,7 @@ impl<'a, O: Service> Simulation<'a, O> {
         plan: Plan,
         steps: Option<&mut Vec<Step>>,
     ) -> (Outcome<O>, SpaceTime, Option<Schedule>) {
-        let mut calls = Calls::<O>::of(self.load.clone());
-        calls.menu.clone_from(&self.menu);
+        let mut calls = Calls::<O>::of(self.load.clone()).listed(self.menu.clone());
         simulate(self.design, plan, &mut calls, steps, None).with(calls)
     }
 }

@@ -14,6 +14,8 @@ pub struct Surroundings {
     /// The source of choices and of the delays of timers. Without one, the first option and the
     /// shortest delay are taken.
     pub random: Option<Rng>,
+    /// The clients' timeouts have passed for all requests with a lower number than this.
+    pub(super) expired: usize,
     /// The first choices, if they are given.
     pub(super) script: Vec<usize>,
     /// Each choice that was made, with the number of its options. The seed of a replica has 0, because its options

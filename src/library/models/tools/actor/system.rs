@@ -79,12 +79,14 @@ pub struct System<O> {
     pub(super) design: Arc<Design>,
     /// The [`DirectRun`] of the library's replicas, if they are the only nodes.
     direct_run: Option<Arc<dyn Any + Send + Sync>>,
+    /// Whether simulations make the calls that the design lists. The usual calls are only listed for the checkers.
+    pub(super) lists_calls: bool,
     of: PhantomData<fn() -> O>,
 }
 
 impl<O> Clone for System<O> {
     fn clone(&self) -> Self {
-        Self { design: self.design.clone(), direct_run: self.direct_run.clone(), of: PhantomData }
+        Self { design: self.design.clone(), direct_run: self.direct_run.clone(), ..*self }
     }
 }
 
@@ -143,7 +145,7 @@ impl<O: Service> System<O> {
             fuzzer: Fuzzer::new().consistency(strongest),
             policy: Policy::default(),
         };
-        Self { design: Arc::new(design), direct_run: None, of: PhantomData }
+        Self { design: Arc::new(design), direct_run: None, lists_calls: false, of: PhantomData }
     }
 
     /// A system of `nodes` actors that all have the same role. `actor(k)` makes the initial state of
@@ -162,8 +164,8 @@ impl<O: Service> System<O> {
     /// assert_eq!(results.linearizable().mean, 1.0);
     /// ```
     ///
-    /// If you add an invariant to one of the library's stores, its simulation is slower and draws other
-    /// random numbers.
+    /// If you add an invariant or [`calls`](System::calls) to one of the library's stores, its simulation is
+    /// slower and draws other random numbers.
     ///
     /// # Panics
     /// If there are no nodes, or more than 1,000.
@@ -234,12 +236,16 @@ impl<O: Service> System<O> {
         Self { direct_run: None, ..self }
     }
 
-    /// Sets the calls among which the fuzzer, the model checker and the player choose. `calls(n)` lists
-    /// them for the request with the number n, which makes a good unique value. A verdict names the kinds
-    /// that they omit. By default the checkers make every kind of call, and the player offers a few changes
-    /// and reads.
+    /// Sets the calls among which simulations, the fuzzer, the model checker and the player choose.
+    /// `calls(n)` lists them for the request with the number n, which makes a good unique value. A verdict
+    /// names the kinds that they omit. By default the checkers make every kind of call, and the player
+    /// offers a few changes and reads.
     ///
-    /// The checkers begin with the *usual* calls, which are those of a simulation. If these violate no
+    /// In a simulation, a client chooses one of the listed reads with the probability `Scenario::reads`,
+    /// and otherwise one of the listed changes. If the list has only one of the two, the client chooses from
+    /// that, and if it is empty, the client sends nothing. There are final reads only if reads are listed.
+    ///
+    /// The checkers begin with the *usual* calls, which a simulation makes by default. If these violate no
     /// guarantee, a smaller check with *varied* calls follows. For the model checker, that check consists
     /// of 40 runs of twelve calls without faults, and a search. The bounds in the first sentence of its
     /// verdict are those of the usual calls, and a further sentence gives those of the other kinds.
@@ -260,16 +266,17 @@ impl<O: Service> System<O> {
     pub fn calls(mut self, calls: impl Fn(usize) -> Vec<O::Call> + Send + Sync + 'static) -> Self {
         let menu = move |number| calls(number).into_iter().map(Value::new).collect();
         Arc::make_mut(&mut self.design).menu = Some(Arc::new(menu));
-        self
+        Self { lists_calls: true, ..self }
     }
 
-    /// Restricts the [`calls`](System::calls) to those of a simulation, on one key: for a set, adding
-    /// a new element and reading all.
+    /// Restricts the checkers and the player to the [`calls`](System::calls) that a simulation makes by
+    /// default, on one key: for a set, adding a new element and reading all.
     pub fn usual_calls(self) -> Self {
-        self.calls(|number| {
+        let listed = self.calls(|number| {
             let random = &mut Rng::new(0, number as u64, "calls");
             vec![O::next(number, 0.0, 1, random), O::next(number, 1.0, 1, random)]
-        })
+        });
+        Self { lists_calls: false, ..listed }
     }
 
     /// Simulates a scenario `trials.replications` times, with the seed of `trials`, and measures the
@@ -284,7 +291,7 @@ impl<O: Service> System<O> {
     #[track_caller]
     #[inline(never)]
     pub fn simulate(&self, scenario: &Scenario, trials: Trials) -> ScenarioResults<O> {
-        let scenario = self.fitted("System::simulate", scenario).reseeded(trials.seed);
+        let scenario = self.fitted("System::simulate", scenario).reseeded(trials.seed).packing();
         let mut runs =
             replicate(trials.replications, |number| self.simulated_run(&scenario, number));
         mark_inventions(self.design.fuzzer.consistency, &mut runs);
@@ -348,7 +355,7 @@ impl<O: Service> System<O> {
         let scenario = self.fitted("System::trace", scenario);
         let (mut outcome, diagram) = match self.direct_run() {
             Some(direct_run) => direct_run(&scenario, run, true),
-            None => Simulation::<O>::of(&self.design).trace(&scenario, run),
+            None => self.simulation().trace(&scenario, run),
         };
         mark_inventions(self.design.fuzzer.consistency, slice::from_mut(&mut outcome));
         (outcome, diagram)
@@ -357,16 +364,24 @@ impl<O: Service> System<O> {
     fn simulated_run(&self, scenario: &Scenario, run: u64) -> Outcome<O> {
         match self.direct_run() {
             Some(direct_run) => direct_run(scenario, run, false).0,
-            None => Simulation::<O>::of(&self.design).run(scenario, run),
+            None => self.simulation().run(scenario, run),
         }
     }
 
-    /// The faster way to simulate the library's replicas, which gives the runs of `Scenario::survey`. It cannot check
-    /// the invariants of a system.
+    pub(super) fn simulation(&self) -> Simulation<'_, O> {
+        if self.lists_calls {
+            Simulation::checked(&self.design)
+        } else {
+            Simulation::of(&self.design)
+        }
+    }
+
+    /// The faster way to simulate the library's replicas, which gives the runs of `Scenario::survey`. It knows
+    /// neither the invariants of a system nor its calls.
     fn direct_run(&self) -> Option<&DirectRun<O>> {
         let has_invariants =
             !self.design.invariants.is_empty() || !self.design.step_invariants.is_empty();
-        self.direct_run.as_ref().filter(|_| !has_invariants)?.downcast_ref()
+        self.direct_run.as_ref().filter(|_| !has_invariants && !self.lists_calls)?.downcast_ref()
     }
 
     #[track_caller]
@@ -377,8 +392,9 @@ impl<O: Service> System<O> {
             "{place}: the scenario has {nodes} nodes, but the system has {0}; use Scenario::nodes({0})",
             roles.nodes()
         );
+        let scenario = scenario.clone().listing(self.lists_calls);
         scenario.check_use::<O>();
-        scenario.clone().roles(roles.sizes()).ordered(self.design.fuzzer.is_ordered())
+        scenario.roles(roles.sizes()).ordered(self.design.fuzzer.is_ordered())
     }
 
     /// Searches hundreds of runs with random faults for violated guarantees, and shrinks a run for each.

@@ -198,7 +198,7 @@ impl Workload for TransactionSpec {
                 Some(value) => ends_of_writes.get(&(*key, *value)).map_or(f64::INFINITY, |it| *it),
                 None => f64::NEG_INFINITY,
             };
-            ended.entry(*key).and_modify(|latest| *latest = latest.max(end)).or_insert(end);
+            ended.entry(*key).and_modify(|oldest| *oldest = oldest.min(end)).or_insert(end);
         }
         let writes =
             || answered().flat_map(|it| it.call.writes.keys().map(|key| (key, it.invoked)));

@@ -55,6 +55,8 @@ pub(super) struct World<'a> {
     pub nodes: Vec<Node>,
     pub letters: Vec<Letter>,
     pub ledger: Ledger,
+    /// When nodes have crashed, on the scale of the ledger's history, whose times are the indexes of its entries.
+    pub crashes: Vec<f64>,
     /// The steps that have happened, beginning with the start of each node.
     pub steps: Vec<Step>,
     /// The number of the latest step. The starts come before step 1.
@@ -106,6 +108,7 @@ impl<'a> World<'a> {
             auditor: Auditor::new(&design.roles.sizes(), indexes, usize::MAX),
             letters: vec![],
             ledger: Ledger::default(),
+            crashes: vec![],
             steps: vec![],
             number: 0,
             breach: None,
@@ -153,6 +156,7 @@ impl<'a> World<'a> {
             nodes: self.nodes.clone(),
             letters: self.letters.clone(),
             ledger: self.ledger.clone(),
+            crashes: self.crashes.clone(),
             steps: vec![],
             breach: self.breach.clone(),
             drawing: None,
@@ -292,6 +296,7 @@ impl<'a> World<'a> {
             (Action::Timer(timer), _) => self.fire(node, Timer::name_of(timer)),
             (Action::Crash { loses }, _) => {
                 self.nodes[node].crash(*loses);
+                self.crashes.push(self.ledger.entries.len() as f64 - 0.5);
                 self.calls.retain(|it| it.node != node);
                 self.sever(node);
                 self.note_fault();

@@ -39,6 +39,7 @@ impl<R: Replica> Nodes for Replicas<'_, R> {
     fn step(&mut self, input: Input, turn: &mut Turn) {
         let (replica, out) = (&mut self.replicas[turn.node], &mut self.out);
         (out.node, out.now, out.time) = (turn.node, turn.now, turn.time);
+        out.expired = turn.expired;
         swap(&mut out.random, &mut turn.random);
         match input {
             Input::Start => replica.start(out),

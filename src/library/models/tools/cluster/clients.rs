@@ -1,13 +1,14 @@
 //! The contents of the clients' requests and replies, and their history. The simulator knows a request only by its
 //! number.
 
-use super::kinds::{Menu, is_read, kind_of, varied};
+use super::kinds::{Menu, final_reads, is_read, kind_of, varied};
+use super::packed_reads::Packer;
 use super::scenario::Scenario;
 use super::workload::Workload;
-use crate::consistency::History;
+use crate::consistency::{Hint, History, RegisterHint};
 use pillars_core::popularity::Popularity;
 use pillars_core::sim::Rng;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// The most final changes, and the number of calls among which their kinds are looked for.
@@ -54,6 +55,10 @@ pub(crate) trait Clients {
     /// Prepares the requests that read only what clients have written, and returns their number.
     fn reads_of_written(&mut self, keys: u64) -> usize;
 
+    /// If there is a menu, adds reads of the further keys that its calls have written. Returns the number of all
+    /// final reads.
+    fn reads_of_listed(&mut self, keys: u64) -> usize;
+
     /// Adds a change of each kind to the final requests, and returns their number. Clients have made `made` requests.
     fn final_changes(&mut self, made: usize, keys: u64, has_conditional: bool) -> usize;
 
@@ -72,6 +77,9 @@ pub(crate) trait Clients {
 
     /// A client invokes the final request with this index.
     fn invoke_final(&mut self, client: usize, index: usize, now: f64);
+
+    /// Packs the oldest reply, which a node has given to this request, if it has the elements of a set.
+    fn packs(&mut self, request: usize, node: usize);
 
     /// Gives the oldest reply to its client, or drops it if no client waits for it.
     fn returns(&mut self, client: Option<usize>, now: f64);
@@ -111,7 +119,10 @@ pub(crate) struct Calls<O: Workload> {
     finals: Vec<O::Call>,
     load: Option<Load<O::Call>>,
     /// The only calls that clients may make, if a system lists them.
-    pub menu: Option<Menu<O::Call>>,
+    menu: Option<Menu<O::Call>>,
+    /// The calls that count as reads in that menu, besides those that the object knows to change nothing.
+    reads: Vec<O::Call>,
+    pub(super) packer: Packer,
 }
 
 impl<O: Workload> Calls<O> {
@@ -120,22 +131,36 @@ impl<O: Workload> Calls<O> {
     }
 
     pub fn of(load: Option<Load<O::Call>>) -> Self {
-        Self { history: History::new(), replies: VecDeque::new(), finals: vec![], load, menu: None }
+        let (history, replies, packer) = (History::new(), VecDeque::new(), Packer::default());
+        Self { history, replies, finals: vec![], load, menu: None, reads: vec![], packer }
+    }
+
+    /// Restricts the clients to the calls of a menu, if there is one.
+    pub fn listed(self, menu: Option<Menu<O::Call>>) -> Self {
+        let reads = if menu.is_some() { final_reads::<O>().collect() } else { vec![] };
+        Self { menu, reads, ..self }
     }
 
     pub fn call(&self, request: usize) -> O::Call {
         self.history.operations()[request].call.clone()
     }
-}
 
-/// One of these calls, which is a read in the share `reads` of all cases if they allow it.
-fn chosen<O: Workload>(calls: Vec<O::Call>, reads: f64, random: &mut Rng) -> Option<O::Call> {
-    let wants_read = random.uniform() < reads;
-    let (wanted, others): (Vec<_>, Vec<_>) =
-        calls.into_iter().partition(|it| is_read::<O>(it) == wants_read);
-    let mut calls = if wanted.is_empty() { others } else { wanted };
-    let at = if calls.len() > 1 { random.below(calls.len()) } else { 0 };
-    (!calls.is_empty()).then(|| calls.swap_remove(at))
+    /// Whether a call of the menu is a read.
+    fn only_reads(&self, call: &O::Call) -> bool {
+        let hint = O::default().hint(call, None);
+        matches!(hint, Hint::OnlyReads | Hint::Register(RegisterHint { leaves: None, .. }))
+            || self.reads.contains(call)
+    }
+
+    /// One of these calls, which is a read in the share `reads` of all cases if they allow it.
+    fn chosen(&self, calls: Vec<O::Call>, reads: f64, random: &mut Rng) -> Option<O::Call> {
+        let wants_read = random.uniform() < reads;
+        let (wanted, others): (Vec<_>, Vec<_>) =
+            calls.into_iter().partition(|it| self.only_reads(it) == wants_read);
+        let mut calls = if wanted.is_empty() { others } else { wanted };
+        let at = if calls.len() > 1 { random.below(calls.len()) } else { 0 };
+        (!calls.is_empty()).then(|| calls.swap_remove(at))
+    }
 }
 
 impl<O: Workload> Clients for Calls<O> {
@@ -168,12 +193,24 @@ impl<O: Workload> Clients for Calls<O> {
         self.finals.len()
     }
 
+    fn reads_of_listed(&mut self, keys: u64) -> usize {
+        if self.menu.is_some() {
+            // The protocol may offer no other kinds of read than those that are listed.
+            let kind = |call: &O::Call| kind_of(&call.to_string());
+            let kinds: BTreeSet<String> = self.finals.iter().map(kind).collect();
+            let mut further = O::read_written(&self.history, keys);
+            further.retain(|it| kinds.contains(&kind(it)) && !self.finals.contains(it));
+            self.finals.append(&mut further);
+        }
+        self.finals.len()
+    }
+
     fn final_changes(&mut self, made: usize, keys: u64, has_conditional: bool) -> usize {
         let (random, mut kinds) = (&mut Rng::new(0, made as u64, "changes"), vec![]);
         for draw in 0..DRAWS {
             let number = made + kinds.len();
             let call = match &self.menu {
-                Some(menu) => chosen::<O>(menu(number), 0.0, random).filter(|it| !is_read::<O>(it)),
+                Some(menu) => self.chosen(menu(number), 0.0, random).filter(|it| !is_read::<O>(it)),
                 None if has_conditional && draw == 0 => O::conditional(number, keys, random),
                 None => Some(O::next(number, 0.0, keys, random)),
             };
@@ -199,7 +236,7 @@ impl<O: Workload> Clients for Calls<O> {
             let own = self.history.operations().iter().filter(|it| it.process == client).count();
             Some((load.next)(Asking { client, own, number, reads: mix.reads }, random))
         } else if let Some(menu) = &self.menu {
-            chosen::<O>(menu(number), mix.reads, random)
+            self.chosen(menu(number), mix.reads, random)
         } else if mix.is_varied {
             Some(varied::<O>(number, mix.reads, mix.keys, random))
         } else {
@@ -217,6 +254,12 @@ impl<O: Workload> Clients for Calls<O> {
 
     fn invoke_final(&mut self, client: usize, index: usize, now: f64) {
         self.history.invoke(client, self.finals[index].clone(), now);
+    }
+
+    fn packs(&mut self, request: usize, node: usize) {
+        if let Some(elements) = self.replies.front_mut().and_then(O::elements_of) {
+            self.packer.pack(request, node, elements);
+        }
     }
 
     fn returns(&mut self, client: Option<usize>, now: f64) {

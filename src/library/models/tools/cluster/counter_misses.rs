@@ -4,7 +4,7 @@
 //! the others that began before it ended. A sum does not tell which additions a stale read lacks. We take them to
 //! be the most recent ones, and those that other nodes acknowledged before those of the read's own node.
 
-use super::misses::{Acknowledged, Backlog, JudgedRead, Misses, earlier};
+use super::misses::{Acknowledged, Backlog, JudgedRead, Misses, earlier, positions};
 use crate::consistency::{CounterCall, CounterReply, History};
 use pillars_core::sorting::SharedSort as _;
 use std::collections::BTreeMap;
@@ -33,19 +33,17 @@ pub(super) fn counter_misses(
     nodes: &[usize],
 ) -> Misses {
     let (mut additions, mut reads) = (vec![], vec![]);
+    let positions = positions(history);
     for (index, it) in history.operations().iter().enumerate().filter(|(_, it)| !it.has_failed()) {
+        let (invoked, ended) = positions[index];
         match (it.call, it.reply()) {
-            (CounterCall::Add(amount), reply) if amount != 0 => {
-                let ended = reply.map_or(f64::INFINITY, |_| it.ended);
-                let call = Acknowledged { index, invoked: it.invoked, ended };
+            (CounterCall::Add(amount), _) if amount != 0 => {
+                let call = Acknowledged { index, invoked, ended };
                 additions.push(Addition { amount: amount.into(), call });
             }
-            (CounterCall::Read, Some(CounterReply::Value(value))) => reads.push(Read {
-                index,
-                began: it.invoked,
-                ended: it.ended,
-                value: (*value).into(),
-            }),
+            (CounterCall::Read, Some(CounterReply::Value(value))) => {
+                reads.push(Read { index, began: invoked, ended, value: (*value).into() });
+            }
             _ => {}
         }
     }

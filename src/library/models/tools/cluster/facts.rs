@@ -4,7 +4,7 @@
 use super::outcome::{Asked, Outcome};
 use super::property::Broken;
 use super::spread::Spread;
-use crate::consistency::{ConsistencyChecker, Operation, Specification, Verdict};
+use crate::consistency::{Operation, Specification};
 use pillars_core::traffic::Occupancy;
 use std::collections::BTreeMap;
 
@@ -41,13 +41,13 @@ pub(super) struct Timed {
 }
 
 impl Facts {
-    /// Checks a run for linearizability, and measures it. The other arguments come from its workload.
-    pub(super) fn of<O: Specification + Default>(
+    /// Measures a run. The other arguments come from its workload.
+    pub(super) fn of<O: Specification>(
         run: &Outcome<O>,
         stale: (usize, usize),
         lost: (usize, usize),
         updates: Vec<Spread>,
-    ) -> (Verdict, Self) {
+    ) -> Self {
         let timed = |(it, asked): (&Operation<O::Call, O::Reply>, &Asked)| Timed {
             asked: *asked,
             client: it.process,
@@ -57,13 +57,7 @@ impl Facts {
         };
         let operations = run.history.operations().iter().zip(&run.asked);
         let (course, converged) = (&run.course.0, converged(run));
-        let checker = if course.demand.can_flood() {
-            run.hurried_checker()
-        } else {
-            ConsistencyChecker::new()
-        };
-        let verdict = checker.check(&O::default(), &run.history);
-        let facts = Self {
+        Self {
             requests: merged(operations.map(timed).collect(), &course.repeats),
             stale,
             lost,
@@ -73,8 +67,7 @@ impl Facts {
             broken: run.broken.clone().map(|broken| (run.run, broken)),
             messages: (course.client_messages, course.client_attempts - course.repeats.len()),
             disks: course.disks.clone(),
-        };
-        (verdict, facts)
+        }
     }
 }
 

@@ -1,6 +1,7 @@
 //! The fate of each request in a history, for results over time.
 
 use super::kinds::kind_of;
+use super::misses::stale_operations;
 use super::outcome::{Asked, Course, Outcome};
 use super::property::{Broken, NO_INVENTION};
 use super::workload::Workload;
@@ -13,6 +14,14 @@ use std::fmt::{Display, Write as _};
 /// What clients can observe. Each counts as a node of its own.
 #[inline(never)]
 pub fn observed<O: Workload>(history: &History<O::Call, O::Reply>) -> Traffic {
+    with_stale(history, O::stale_operations(history))
+}
+
+/// The same, given the indexes of the stale reads, if the object defines them.
+fn with_stale<Call: Display, Reply>(
+    history: &History<Call, Reply>,
+    stale: Option<Vec<usize>>,
+) -> Traffic {
     let (mut traffic, mut names) =
         (Traffic { is_closed: true, ..Traffic::default() }, Names::default());
     for operation in history.operations() {
@@ -36,7 +45,6 @@ pub fn observed<O: Workload>(history: &History<O::Call, O::Reply>) -> Traffic {
         (traffic.nodes, traffic.until) = (traffic.nodes.max(node + 1), sent.next_up());
     }
 
-    let stale = O::stale_operations(history);
     stale.iter().flatten().for_each(|at| traffic.attempts[*at].fate = Some(Fate::Stale));
     Traffic { calls: names.kinds, judges_reads: stale.is_some(), ..traffic }
 }
@@ -76,7 +84,14 @@ impl<O: Workload> Outcome<O> {
         let ends_run = |it: &&Broken| it.property != NO_INVENTION;
         let broken =
             self.broken.as_ref().filter(ends_run).map(|it| (it.at, it.property.to_owned()));
-        Traffic { broken, ..simulated(observed::<O>(&self.history), &self.asked, &self.course.0) }
+        let stale = match self.packed_set() {
+            Some(_) => self.misses().map(|keys| stale_operations(&keys)),
+            None => O::stale_operations(&self.history),
+        };
+        Traffic {
+            broken,
+            ..simulated(with_stale(&self.history, stale), &self.asked, &self.course.0)
+        }
     }
 }
 

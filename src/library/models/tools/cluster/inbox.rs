@@ -3,6 +3,7 @@
 use super::scenario::Scenario;
 use pillars_core::shedding::{Seen, Shedder};
 use pillars_core::sim::Rng;
+use pillars_core::sim::time::SimTime;
 use pillars_core::traffic::Occupancy;
 use std::collections::VecDeque;
 
@@ -19,7 +20,7 @@ pub(super) struct Queued {
     /// The calendar number of its arrival, by which a script knows the job.
     pub arrival: u64,
     /// The time of its arrival.
-    pub since: f64,
+    pub since: SimTime,
 }
 
 pub(super) struct Inbox {
@@ -58,7 +59,7 @@ impl Inbox {
 
     /// Adds a job that has just arrived, unless the policy drops it. Returns whether the job was added.
     pub fn offer(&mut self, queued: Queued) -> bool {
-        if self.drops(Seen { now: queued.since, standing: self.present(), waited: None }) {
+        if self.drops(Seen { now: queued.since.exact(), standing: self.present(), waited: None }) {
             return false;
         }
         if let Some(link) = self.link_of(queued.job) {
@@ -77,8 +78,9 @@ impl Inbox {
     }
 
     /// Whether the policy drops the job that has just been taken from the queue.
-    pub fn sheds(&mut self, queued: Queued, now: f64) -> bool {
-        self.drops(Seen { now, standing: self.waiting.len() + 1, waited: Some(now - queued.since) })
+    pub fn sheds(&mut self, queued: Queued, now: SimTime) -> bool {
+        let waited = Some(now.since(queued.since).max(0.0));
+        self.drops(Seen { now: now.exact(), standing: self.waiting.len() + 1, waited })
     }
 
     /// Removes and returns all jobs, because the node has crashed. The policy loses its memory too.

@@ -7,13 +7,15 @@ use crate::consistency::{History, Operation, Retention};
 /// The promise of `System::keeps_updates`.
 pub(crate) const KEPT: &str = "no acknowledged update is lost";
 
-/// Whether the reads from the time `settled` on show the updates that were acknowledged before it.
+/// Whether the reads from the time `settled` on show the updates that were acknowledged before it. `crashes` has
+/// the times at which nodes have crashed, if these are known.
 pub(crate) fn retention<O: Workload>(
     history: &History<O::Call, O::Reply>,
     settled: f64,
+    crashes: Option<&[f64]>,
 ) -> Retention {
     if let Some(check) = O::default().eventual_checks().and_then(|it| it.retention) {
-        return check(history, settled);
+        return check(history, settled, crashes);
     }
 
     let judged = history.operations().iter().filter_map(|it| match it.invoked < settled {

@@ -22,7 +22,12 @@ pub(crate) fn kind_of(call: &str) -> String {
 
 /// Whether a call is one of those by which the final state of the nodes is read.
 pub(crate) fn is_read<O: Workload>(call: &O::Call) -> bool {
-    [1, 4, 8, 64].into_iter().any(|keys| O::read_all(keys).contains(call))
+    final_reads::<O>().any(|read| read == *call)
+}
+
+/// Those calls, for the usual numbers of keys.
+pub(super) fn final_reads<O: Workload>() -> impl Iterator<Item = O::Call> {
+    [1, 4, 8, 64].into_iter().flat_map(O::read_all)
 }
 
 /// Draws a varied call, which is a usual read in the share `reads` of all cases.

@@ -5,7 +5,7 @@ use crate::consistency::{
 };
 use std::collections::BTreeSet;
 
-/// The amount by which the best final read of a counter is wrong, and the amount of all acknowledged changes. A value
+/// The amount by which the worst final read of a counter is wrong, and the amount of all acknowledged changes. A value
 /// that is too high is as wrong as one that is too low.
 pub(super) fn lost_amount(
     history: &History<CounterCall, CounterReply>,
@@ -17,12 +17,12 @@ pub(super) fn lost_amount(
         CounterReply::Value(value) => Some(sums.distance(*value)),
         CounterReply::Added => None,
     });
-    let [lost, all] = [errors.min().unwrap_or(0).min(sums.volume), sums.volume]
+    let [lost, all] = [errors.max().unwrap_or(0).min(sums.volume), sums.volume]
         .map(|amount| usize::try_from(amount).unwrap_or(usize::MAX));
     (lost, all)
 }
 
-/// The number of elements whose last change no final read of a set shows, and of all whose fate is certain.
+/// The number of elements whose last change is missing from a final read of a set, and of all whose fate is certain.
 pub(super) fn lost_elements(history: &History<SetCall, SetReply>, settled: f64) -> (usize, usize) {
     let finals = history.operations().iter().filter(|it| it.invoked >= settled);
     let finals: Vec<&BTreeSet<i64>> = finals
@@ -30,7 +30,7 @@ pub(super) fn lost_elements(history: &History<SetCall, SetReply>, settled: f64) 
         .collect();
     let required = required_members(history, settled);
     let is_lost = |(element, is_member): &(&i64, &bool)| {
-        !finals.is_empty() && finals.iter().all(|it| it.contains(element) != **is_member)
+        finals.iter().any(|it| it.contains(element) != **is_member)
     };
     (required.iter().filter(is_lost).count(), required.len())
 }

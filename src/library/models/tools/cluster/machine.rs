@@ -2,6 +2,7 @@
 //! number here; the code that runs the replicas stores its content.
 
 use super::adversary::Adversary;
+use super::event::Event;
 use super::faults::Fault;
 use super::inbox::{Inbox, Job};
 use super::nodes::Nodes;
@@ -12,49 +13,9 @@ use super::scenario::Scenario;
 use super::script::{Draws, Happens, Script};
 use pillars_core::latency::DrawnLatency;
 use pillars_core::sim::drawn::Drawn;
+use pillars_core::sim::time::{Precedence, SimTime, horizon};
 use pillars_core::sim::{Calendar, Rng};
-
-#[derive(Clone, Copy, Debug)]
-pub(super) enum Event {
-    Message {
-        from: u16,
-        to: u16,
-        message: u32,
-    },
-    Timer {
-        node: u16,
-        life: u32,
-        name: u64,
-    },
-    Begins(usize),
-    Ends(usize),
-    Client(u32, Option<bool>),
-    Deadline(u32),
-    Call {
-        node: u16,
-        request: u32,
-    },
-    Looks,
-    Crash {
-        node: u16,
-        lasts: f64,
-    },
-    Restart(u16),
-    Wakes,
-    Settles,
-    /// A node has served the first job in its queue.
-    Served {
-        node: u16,
-        life: u32,
-    },
-    /// A node has shed this request or message when its turn came.
-    ShedRequest(u32),
-    ShedMessage(u32),
-    /// The next request of the `Arrivals` comes.
-    Visits,
-    /// This client repeats its request.
-    Retries(u32),
-}
+use std::ops::Range;
 
 pub(super) struct Node {
     /// The number of crash faults that are active for this node. The node is up if the number is 0.
@@ -84,7 +45,7 @@ pub(super) struct Machine<'a> {
     /// The queue of each node, if the scenario has service times.
     pub inboxes: Vec<Inbox>,
     /// For each link, the time at which its latest message arrives, if links are FIFO.
-    arrivals: Vec<f64>,
+    arrivals: Vec<SimTime>,
     pub latency: DrawnLatency<'a>,
     far: Option<(&'a [u16], Drawn<'a>)>,
     luck: Rng,
@@ -105,8 +66,9 @@ impl<'a> Machine<'a> {
     pub fn new(scenario: &'a Scenario, seed: u64, run: u64) -> Self {
         let mut calendar = Calendar::new();
         for (number, fault) in scenario.faults.iter().enumerate() {
-            calendar.schedule(fault.during().start, Event::Begins(number));
-            calendar.schedule(fault.during().end, Event::Ends(number));
+            let Range { start, end } = *fault.during();
+            calendar.insert(SimTime::at(start), Precedence::Fault, Event::Begins(number));
+            calendar.insert(SimTime::at(end), Precedence::Fault, Event::Ends(number));
         }
         let random = || Rng::new(seed, run, "adversary");
         let attack = scenario.attack;
@@ -118,13 +80,14 @@ impl<'a> Machine<'a> {
             let (offset, drift) = scenario.clocks[number];
             Node { down: 0, lost_disk: false, paused: 0.0, life: 0, offset, drift }
         };
+        let ordered_links = if scenario.is_ordered { scenario.nodes.pow(2) } else { 0 };
         let queues = if scenario.supply.takes_time() { scenario.nodes } else { 0 };
         Self {
             scenario,
             calendar,
             nodes: (0..scenario.nodes).map(node).collect(),
             cut: vec![0; scenario.nodes * scenario.nodes],
-            arrivals: vec![0.0; if scenario.is_ordered { scenario.nodes.pow(2) } else { 0 }],
+            arrivals: vec![SimTime::default(); ordered_links],
             latency: DrawnLatency::new(&scenario.latency, Rng::new(seed, run, "latency")),
             far: scenario.regions.as_ref().map(|(regions, far)| {
                 (regions.as_slice(), Drawn::new(far, Rng::new(seed, run, "far")))
@@ -150,6 +113,12 @@ impl<'a> Machine<'a> {
         self.calendar.now()
     }
 
+    /// Whether a time is now or earlier, regardless of rounding.
+    #[inline(always)]
+    pub fn has_reached(&self, time: f64) -> bool {
+        self.calendar.has_reached(time)
+    }
+
     /// The time as the adversaries count it.
     pub fn units(&self) -> f64 {
         self.now() / self.scenario.pace.unit
@@ -163,7 +132,8 @@ impl<'a> Machine<'a> {
 
     /// The time by a node's wall clock, which may jump.
     pub fn wall_clock(&self, node: usize) -> f64 {
-        let jumps = self.scenario.jumps.iter().filter(|it| it.node == node && it.at <= self.now());
+        let jumps =
+            self.scenario.jumps.iter().filter(|it| it.node == node && self.has_reached(it.at));
         jumps.fold(self.clock(node), |time, jump| time + jump.by)
     }
 
@@ -201,7 +171,7 @@ impl<'a> Machine<'a> {
         if self.saboteur.is_some() {
             return self.routes(from, to, message, kind());
         }
-        let is_reliable = self.scenario.patience.is_some() && self.now() >= self.scenario.until;
+        let is_reliable = self.scenario.patience.is_some() && self.has_reached(self.scenario.until);
         if self.scenario.loss > 0.0 && !is_reliable && self.luck.uniform() < self.scenario.loss {
             return 0;
         }
@@ -236,13 +206,13 @@ impl<'a> Machine<'a> {
     /// Lets a message arrive after a delay, or on a FIFO link after the one before it.
     #[inline]
     pub fn transmits(&mut self, from: usize, to: usize, message: u32, delay: f64) {
-        let mut time = self.now() + delay;
+        let mut time = self.calendar.after(delay, Precedence::Delivery);
         if let Some(latest) = self.arrivals.get_mut(from * self.nodes.len() + to) {
-            time = time.max(*latest);
+            time = if latest.exact() > time.exact() { *latest } else { time };
             *latest = time;
         }
         let event = Event::Message { from: from as u16, to: to as u16, message };
-        self.calendar.schedule_at(time, event);
+        self.calendar.insert(time, event.precedence(self.has_reached(time.exact())), event);
     }
 
     /// Sets a timer of a node. The delay is measured by the node's own clock.
@@ -310,15 +280,26 @@ impl<'a> Machine<'a> {
 
     #[inline]
     fn schedules(&mut self, delay: f64, event: Event) {
-        self.calendar.schedule(delay, event);
+        self.calendar.schedule_as(delay, event.precedence(delay == 0.0), event);
         if let Some(script) = &mut self.script {
             script.scheduled(self.calendar.scheduled());
         }
     }
 
+    /// Whether the event that is being handled must wait for the end of its node's pause. A message that arrives
+    /// just as the pause ends waits too, because it must not overtake those that arrived during the pause.
+    #[inline]
+    fn must_wait(&self, node: usize) -> bool {
+        let (paused, now) = (self.nodes[node].paused, self.calendar.present().time.exact());
+        horizon(paused) >= now
+            && (!self.has_reached(paused) || self.calendar.latest_was(Precedence::Delivery))
+    }
+
     /// Postpones an event until its paused node continues.
     fn waits(&mut self, node: usize, event: Event) {
-        self.calendar.schedule_at(self.nodes[node].paused, event);
+        let paused = self.nodes[node].paused;
+        self.calendar
+            .schedule_at(if self.has_reached(paused) { self.now() } else { paused }, event);
         if let Some(script) = &mut self.script {
             script.moved(self.calendar.latest(), self.calendar.scheduled());
         }
@@ -369,7 +350,7 @@ impl<'a> Machine<'a> {
                         }
                         return Some(Happens::Lost { message });
                     }
-                    if self.nodes[to].paused > self.now() {
+                    if self.must_wait(to) {
                         let (from, at) = (from as u16, to as u16);
                         self.waits(to, Event::Message { from, to: at, message });
                         continue;
@@ -382,7 +363,7 @@ impl<'a> Machine<'a> {
                     if state.life != life || state.down > 0 {
                         continue;
                     }
-                    if state.paused > self.now() {
+                    if self.must_wait(node.into()) {
                         self.waits(node as usize, Event::Timer { node, life, name });
                         continue;
                     }
@@ -417,7 +398,7 @@ impl<'a> Machine<'a> {
                         }
                         return Some(Happens::Rejects { request: request as usize });
                     }
-                    if state.paused > self.now() {
+                    if self.must_wait(node.into()) {
                         self.waits(node as usize, Event::Call { node, request });
                         continue;
                     }
@@ -428,7 +409,7 @@ impl<'a> Machine<'a> {
                     if state.life != life {
                         continue;
                     }
-                    if state.paused > self.now() {
+                    if self.must_wait(node.into()) {
                         self.waits(node as usize, Event::Served { node, life });
                         continue;
                     }

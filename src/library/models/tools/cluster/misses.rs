@@ -1,8 +1,25 @@
 //! Which reads have missed which acknowledged updates. Stale reads and the time until an update is visible both
 //! follow from that.
 //!
-//! A read can miss only an update that was acknowledged before the read began. Equal times count as concurrent, so a
-//! stale read always violates linearizability.
+//! A read can miss only an update that was acknowledged before the read began. As for linearizability, "before" refers
+//! to the order of the history's events, because a client may begin a read at the very time at which its write has
+//! ended. All starts and ends in these modules are therefore *positions* in that order, not times.
+
+use crate::consistency::{EventKind, History};
+
+/// The positions of the start and the end of each operation. The end is infinite unless there is a reply, because an
+/// unanswered update may take effect at any later time.
+pub(super) fn positions<Call, Reply>(history: &History<Call, Reply>) -> Vec<(f64, f64)> {
+    let mut positions = vec![(0.0, f64::INFINITY); history.len()];
+    for (position, event) in history.events().iter().enumerate() {
+        match event.kind {
+            EventKind::Invoked => positions[event.operation].0 = position as f64,
+            EventKind::Returned => positions[event.operation].1 = position as f64,
+            EventKind::TimedOut | EventKind::Failed => {}
+        }
+    }
+    positions
+}
 
 /// The reads and the acknowledged updates of one key, or of a whole counter or set.
 #[derive(Debug, Default)]
@@ -17,7 +34,7 @@ pub struct Misses {
 pub(super) struct JudgedRead {
     /// Its index in the history.
     pub index: usize,
-    /// If the read is stale, the time at which the oldest update that it missed was acknowledged. A read of an
+    /// If the read is stale, the acknowledgement of the oldest update that it missed. A read of an
     /// invented value is always stale; if there was no update to miss, this is its own start.
     pub stale_since: Option<f64>,
     /// Whether it could have shown every update of its key, which a question about one element of a set cannot.
@@ -29,9 +46,10 @@ pub(super) fn stale_operations(keys: &[Misses]) -> Vec<usize> {
     reads.filter(|read| read.stale_since.is_some()).map(|read| read.index).collect()
 }
 
-/// The number of stale reads, and of all answered reads.
-pub(super) fn stale_reads(keys: &[Misses]) -> (usize, usize) {
-    (stale_operations(keys).len(), keys.iter().map(|key| key.reads.len()).sum())
+/// The number of stale reads, and of all answered reads, among the first `count` operations.
+pub(super) fn stale_reads(keys: &[Misses], count: usize) -> (usize, usize) {
+    let reads = || keys.iter().flat_map(|key| &key.reads).filter(|read| read.index < count);
+    (reads().filter(|read| read.stale_since.is_some()).count(), reads().count())
 }
 
 /// An acknowledged update, with its index in the history.
@@ -46,9 +64,9 @@ pub(super) struct Acknowledged {
 /// the same, however many updates it misses.
 pub(super) struct Backlog {
     pub updates: Vec<Acknowledged>,
-    /// For each position, the earliest acknowledgement from there on.
+    /// For each update, the earliest acknowledgement from there on.
     earliest: Vec<f64>,
-    /// For each position, the latest start of a read whose misses begin there.
+    /// For each update, the latest start of a read whose misses begin there.
     latest_read: Vec<f64>,
 }
 
@@ -61,17 +79,26 @@ impl Backlog {
         Self { latest_read: vec![f64::NEG_INFINITY; earliest.len()], earliest, updates }
     }
 
-    /// Notes that a read, which `began` at that time, shows none of the updates from this position on. Returns the
-    /// oldest acknowledgement that it has missed, if any.
-    pub fn miss_from(&mut self, position: usize, began: f64) -> Option<f64> {
-        self.latest_read[position] = self.latest_read[position].max(began);
-        Some(self.earliest[position]).filter(|it| *it < began)
+    /// Notes that a read, which `began` at that position, shows none of the updates from the index `first` on. Returns
+    /// the oldest acknowledgement that it has missed, if any.
+    pub fn miss_from(&mut self, first: usize, began: f64) -> Option<f64> {
+        self.latest_read[first] = self.latest_read[first].max(began);
+        Some(self.earliest[first]).filter(|it| *it < began)
     }
 
-    /// The same for a read that returned the effect of an update which ended at the time `version`. It shows no
+    /// The same for a read that returned the effect of an update which ended at the position `version`. It shows no
     /// update that began later. The updates must be in the order of their starts.
     pub fn miss_after(&mut self, version: f64, began: f64) -> Option<f64> {
-        self.miss_from(self.updates.partition_point(|it| it.invoked <= version), began)
+        self.miss_from(self.first_after(version), began)
+    }
+
+    /// Whether such a read would miss an update. Nothing is noted.
+    pub fn is_missed(&self, version: f64, began: f64) -> bool {
+        self.earliest[self.first_after(version)] < began
+    }
+
+    fn first_after(&self, version: f64) -> usize {
+        self.updates.partition_point(|it| it.invoked <= version)
     }
 
     /// Each update's index in the history, and the start of the last read that missed it.
@@ -84,7 +111,7 @@ impl Backlog {
     }
 }
 
-/// The earlier of two times, either of which may be missing.
+/// The earlier of two positions, either of which may be missing.
 pub(super) fn earlier(one: Option<f64>, other: Option<f64>) -> Option<f64> {
     one.into_iter().chain(other).reduce(f64::min)
 }

@@ -48,6 +48,8 @@ pub(crate) struct Turn {
     pub wall: f64,
     pub time: f64,
     pub random: Rng,
+    /// The clients' timeouts have passed for all requests with a lower number than this.
+    pub expired: usize,
     /// The receiver and the number of each message.
     pub sends: Vec<(usize, u32)>,
     /// The delay and the name of each timer.
@@ -70,6 +72,7 @@ impl Turn {
             wall: 0.0,
             time: 0.0,
             random,
+            expired: 0,
             sends: vec![],
             timers: vec![],
             replies: vec![],

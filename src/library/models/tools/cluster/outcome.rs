@@ -3,6 +3,7 @@
 use super::demand::{Demand, Supply};
 use super::faults::Fault;
 use super::logs::{LogChange, LogEntry, logs_at};
+use super::packed_reads::PackedReads;
 use super::property::Broken;
 use super::recording::Recording;
 use super::watched::Watched;
@@ -49,6 +50,7 @@ pub struct Outcome<O: Specification> {
 }
 
 /// What the measures need besides the history.
+#[derive(Clone)]
 pub(super) struct Course {
     pub nodes: usize,
     pub until: f64,
@@ -65,6 +67,8 @@ pub(super) struct Course {
     pub disks: Vec<Occupancy>,
     pub supply: Supply,
     pub frames: Vec<Frame>,
+    /// It is empty in any outcome that the user can see.
+    pub packed_reads: PackedReads,
 }
 
 /// A record, which is too long to be printed with its outcome.

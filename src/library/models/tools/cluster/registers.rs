@@ -1,6 +1,6 @@
 //! The calls on registers that a workload makes, and the stale reads and lost writes in their history.
 
-use super::misses::{Acknowledged, Backlog, JudgedRead, Misses};
+use super::misses::{Acknowledged, Backlog, JudgedRead, Misses, positions};
 use crate::consistency::{
     History, KeyValueCall, MultiValueReply, RegisterAccess, RegisterCall, RegisterReply,
 };
@@ -76,7 +76,7 @@ pub(super) struct Key {
 struct Read {
     index: usize,
     began: f64,
-    /// The time at which the write of its value ended, or `None` if the value is invented.
+    /// The position at which the write of its value ended, or `None` if the value is invented.
     version: Option<f64>,
 }
 
@@ -111,10 +111,11 @@ pub(super) fn by_key<C: RegisterAccess, R: RegisterAnswer>(
     history: &History<C, R>,
 ) -> BTreeMap<u64, Key> {
     let mut keys: BTreeMap<u64, Key> = BTreeMap::new();
+    let positions = positions(history);
     for (index, operation) in history.operations().iter().enumerate() {
         let (key, call) = operation.call.access();
         let key = keys.entry(key).or_default();
-        let (invoked, ended) = (operation.invoked, operation.ended);
+        let (invoked, ended) = positions[index];
         let (value, end) = match (call, operation.reply()) {
             (RegisterCall::Read, _) => continue,
             (_, reply) if operation.has_failed() || reply.is_some_and(R::is_rejection) => continue,
@@ -138,16 +139,16 @@ pub(super) fn by_key<C: RegisterAccess, R: RegisterAnswer>(
             // A read of several values counts as a read of the newest, unless one of them is invented.
             let version = values.try_fold(f64::NEG_INFINITY, |newest, value| {
                 let (began, ended) = *key.values.get(&value)?;
-                (began <= operation.ended).then(|| newest.max(ended))
+                (began <= positions[index].1).then(|| newest.max(ended))
             });
-            key.reads.push(Read { index, began: operation.invoked, version });
+            key.reads.push(Read { index, began: positions[index].0, version });
         }
     }
     keys
 }
 
 impl Read {
-    /// The read shows no write that began after this time. An invented value shows none at all.
+    /// The read shows no write that began after this position. An invented value shows none at all.
     fn shows_until(&self) -> f64 {
         self.version.unwrap_or(f64::NEG_INFINITY)
     }
@@ -168,15 +169,19 @@ pub(super) fn register_misses(keys: BTreeMap<u64, Key>) -> Vec<Misses> {
     keys.into_values().map(misses).collect()
 }
 
-/// Counts the lost writes and all acknowledged writes. A write is lost if every final read of its key returned a value
+/// Counts the lost writes and all acknowledged writes. A write is lost if a final read of its key returned a value
 /// that is older than the write, or invented.
-pub(super) fn lost_writes(keys: &BTreeMap<u64, Key>, settled: f64) -> (usize, usize) {
+pub(super) fn lost_writes<C: RegisterAccess, R: RegisterAnswer>(
+    history: &History<C, R>,
+    settled: f64,
+) -> (usize, usize) {
     let (mut lost, mut all) = (0, 0);
-    for key in keys.values() {
-        let finals = key.reads.iter().filter(|read| read.began >= settled);
-        let latest = finals.map(Read::shows_until).reduce(f64::max);
+    for key in by_key(history).values() {
+        let finals =
+            key.reads.iter().filter(|read| history.operations()[read.index].invoked >= settled);
+        let oldest = finals.map(Read::shows_until).reduce(f64::min);
         all += key.writes.len();
-        lost += key.writes.iter().filter(|it| latest.is_some_and(|end| it.invoked > end)).count();
+        lost += key.writes.iter().filter(|it| oldest.is_some_and(|end| it.invoked > end)).count();
     }
     (lost, all)
 }

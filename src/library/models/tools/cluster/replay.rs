@@ -2,6 +2,7 @@
 
 use super::machine::{Machine, Node};
 use super::script::{Happens, Script, What};
+use pillars_core::sim::time::SimTime;
 
 impl Machine<'_> {
     /// The next step of the replayed script that is still possible.
@@ -9,7 +10,7 @@ impl Machine<'_> {
         loop {
             let Some(Script::Follows(followed)) = self.script.as_deref_mut() else { return None };
             let (time, what) = followed.next()?;
-            self.calendar.moves_to(time);
+            self.calendar.moves_to(SimTime::at(time));
             let happens = match what {
                 What::Crashes(node) => {
                     let state = &mut self.nodes[node];

@@ -254,6 +254,8 @@ pub struct Outbox<R: Replica> {
     pub(super) now: f64,
     pub(super) time: f64,
     pub(super) random: Rng,
+    /// The clients' timeouts have passed for all requests with a lower number than this.
+    pub(crate) expired: usize,
     has_read_clock: AtomicBool,
     pub(super) sends: Vec<(usize, R::Message)>,
     pub(super) replies: Vec<(Request, ReplyOf<R>)>,
@@ -271,6 +273,7 @@ impl<R: Replica> Outbox<R> {
             now: 0.0,
             time: 0.0,
             random,
+            expired: 0,
             has_read_clock,
             sends,
             replies,
@@ -375,6 +378,16 @@ impl<R: Replica> Outbox<R> {
     /// client's timeout.
     pub fn reply(&mut self, request: Request, reply: ReplyOf<R>) {
         self.replies.push((request, reply));
+    }
+
+    /// Whether the client's timeout for a request to this replica has passed, so that nobody waits for
+    /// the reply. The replica may then forget the request, but must not refuse it if it may still take
+    /// effect. Requests expire in the order in which their clients sent them.
+    ///
+    /// Only a simulation knows its clients' timeout. In real processes, on a board, and in a `System`
+    /// that is fuzzed or model checked, no request expires.
+    pub fn has_expired(&self, request: Request) -> bool {
+        request.0 < self.expired
     }
 
     /// Refuses a client's request. The client then knows that the request had no effect.

@@ -7,6 +7,7 @@ use super::property::Broken;
 use super::requests::Requests;
 use super::scenario::Scenario;
 use super::spread::Spread;
+use super::unpacking::Runs;
 use super::visibility::Visibility;
 use super::workload::Workload;
 use crate::consistency::Verdict;
@@ -43,7 +44,7 @@ use std::ops::{Deref, Range};
 /// ```
 #[derive(Debug)]
 pub struct ScenarioResults<O: Workload> {
-    runs: Vec<Outcome<O>>,
+    runs: Runs<O>,
     measured: Measured,
 }
 
@@ -61,18 +62,27 @@ impl<O: Workload> ScenarioResults<O> {
     pub(crate) fn of(scenario: &Scenario, runs: Vec<Outcome<O>>) -> Self {
         let ((), doubts) = with_doubts(|| scenario.check_use::<O>());
         let measured = Measured::of(scenario, O::judged(&runs), doubts);
-        Self { runs, measured }
+        Self { runs: Runs::of(runs), measured }
     }
 
     /// The outcome of each run, in the order of their numbers.
+    ///
+    /// The histories of a set list all elements of every read, which takes much memory if the runs are
+    /// long. They are written out only when you call this method; the measures do without them.
     pub fn runs(&self) -> &[Outcome<O>] {
-        &self.runs
+        self.runs.whole()
     }
 
     /// The first run whose history is not linearizable, with the verdict that explains it.
     pub fn counterexample(&self) -> Option<(&Outcome<O>, &Verdict)> {
         let at = self.measured.first_violation()?;
-        Some((&self.runs[at], &self.measured.verdicts[at]))
+        Some((self.runs.counterexample(at), &self.measured.verdicts[at]))
+    }
+
+    /// The runs for `Outcome::traffic` and `Outcome::visibility`. Their histories may lack elements of a set.
+    #[doc(hidden)]
+    pub fn packed_runs(&self) -> &[Outcome<O>] {
+        &self.runs.packed
     }
 }
 
@@ -261,7 +271,8 @@ impl Measured {
 
     /// The share of the clients' answered reads that were stale, from 0 to 1, over all runs. A read
     /// is stale if it misses an update that was acknowledged before the read began, or if it returns
-    /// a value that no updates explain. The final reads at the end of a run do not count.
+    /// a value that no updates explain. The order of events decides what came before, even if their
+    /// times are equal. The final reads at the end of a run do not count.
     ///
     /// | object | a read is fresh if |
     /// |---|---|
@@ -320,15 +331,19 @@ impl Measured {
     pub fn visibility(&self, p: f64) -> Estimate {
         const PLACE: &str = "ScenarioResults::visibility";
         fraction(PLACE, p);
+        self.check_readers("so an update may reach the others later");
+        Visibility::quantile(PLACE, &self.updates(), p)
+    }
+
+    /// Raises a doubt with this `consequence` if nobody reads from some of the nodes.
+    fn check_readers(&self, consequence: &str) {
         let (clients, nodes) = (self.scenario.clients, self.scenario.roles[0]);
         if clients < nodes {
             let sentence = format!(
-                "Only {clients} of the {nodes} nodes have a client, so an update may reach the others later; \
-                 raise `clients` to {nodes}."
+                "Only {clients} of the {nodes} nodes have a client, {consequence}; raise `clients` to {nodes}."
             );
             Doubt::new(Cause::NeverSent, sentence).raise();
         }
-        Visibility::quantile(PLACE, &self.updates(), p)
     }
 
     /// The resolution of [`Measured::visibility`]: the mean time between two reads of a key at one
@@ -355,17 +370,32 @@ impl Measured {
     }
 
     /// The share of acknowledged changes that were lost, from 0 to 1, over all runs. A change is
-    /// lost if no final read shows it or a later change that replaced it. For a counter, it is the
-    /// amount by which the best final read is too low or too high, as a share of all additions.
+    /// lost if the final read at some node shows neither it nor a later change that replaced it. For a
+    /// counter, it is the amount by which the worst final read is too low or too high, as a share of
+    /// all additions.
+    ///
+    /// A change that survives at one node but never reaches the others thus counts as lost, because
+    /// their clients never see it. In a register most writes are replaced anyway, so even a store that
+    /// replicates nothing loses only its last few writes to each key.
     pub fn lost(&self) -> Estimate {
         let has_looked =
             |run: &Facts| run.requests.iter().any(|it| it.asked.is_final && it.is_answered);
         if !self.facts().iter().any(has_looked) {
-            let sentence = "No final read was answered, so no loss could be seen; raise `settling` or the `timeout`.";
+            let has_reads =
+                self.facts.iter().flat_map(|run| &run.requests).any(|it| it.asked.is_final);
+            let remedy = match self.scenario.origin.lists_calls && !has_reads {
+                true => "list a read among the `calls`",
+                false => "raise `settling` or the `timeout`",
+            };
+            let sentence =
+                format!("No final read was answered, so no loss could be seen; {remedy}.");
             Doubt::new(Cause::NothingAnswered, sentence).raise();
         }
         if self.facts.iter().any(|run| run.is_read_early && run.lost.0 > 0) {
             self.doubts.iter().for_each(Doubt::raise);
+        }
+        if self.facts.iter().all(|run| run.lost.0 == 0) {
+            self.check_readers("so the others may have lost an update unnoticed");
         }
         self.share("change", |run| run.lost)
     }

@@ -1,7 +1,8 @@
 //! Carries out the orders of the adversary of swarm testing.
 
 use super::archive::Envelope;
-use super::machine::{Event, Machine};
+use super::event::Event;
+use super::machine::Machine;
 use super::pace::Pace;
 use super::saboteur::{Order, Saboteur};
 

@@ -36,6 +36,12 @@ const STEPS: u64 = 1_000_000;
 /// - The remedies for overload: [`Scenario::capacity`], [`Scenario::shedding`],
 ///   [`Scenario::retry_budget`] and [`Scenario::group_commit`].
 ///
+/// **Simultaneous events** have the same order as in a `Queue` or a `Simulation`. First services and syncs end,
+/// then faults begin and end, then messages arrive, then the nodes' timers fire, then clients time out, and finally
+/// they send retries and new requests. A response that comes exactly at the timeout is therefore in time. Events of
+/// one kind happen in the order in which they were scheduled. Rounding plays no part: three delays of 0.1 ms end
+/// together with one of 0.3 ms.
+///
 /// There is no normal distribution, because a time cannot be negative.
 /// `Distribution::lognormal(10.0, 0.04)` is a similar bell curve, with a mean of 10 and a standard
 /// deviation of 2.
@@ -117,6 +123,8 @@ pub struct Scenario {
     pub(crate) is_varied: bool,
     /// Whether its cuts last beyond the end of the run.
     pub(crate) stays_cut: bool,
+    /// Whether the reads of a set are packed, as they are in `ScenarioResults`.
+    pub(super) packs_reads: bool,
     pub(super) origin: Origin,
 }
 
@@ -177,6 +185,7 @@ impl Scenario {
             measures_timers: false,
             is_varied: false,
             stays_cut: false,
+            packs_reads: false,
             origin: Origin::default(),
         }
     }
@@ -374,6 +383,11 @@ impl Scenario {
     /// Switches off the checks of the protocol's safety properties, which take time.
     pub fn unwatched(self) -> Self {
         Self { is_watched: false, ..self }
+    }
+
+    /// The scenario for runs that go into `ScenarioResults`.
+    pub(crate) fn packing(self) -> Self {
+        Self { packs_reads: true, ..self }
     }
 
     /// The facts about the scenario that each replica checks before a run.

@@ -1,7 +1,8 @@
 //! How nodes work off their queues. To a script, a job is an arrival that has been postponed.
 
+use super::event::Event;
 use super::inbox::{Job, Queued};
-use super::machine::{Event, Machine};
+use super::machine::Machine;
 use super::nodes::Nodes;
 use super::script::Happens;
 
@@ -26,7 +27,7 @@ impl Machine<'_> {
 
     /// Puts a job that has just arrived into a node's queue, if the queue has room and its policy takes the job.
     pub fn admits(&mut self, node: usize, job: Job) -> bool {
-        let (inbox, now) = (&mut self.inboxes[node], self.calendar.now());
+        let (inbox, now) = (&mut self.inboxes[node], self.calendar.present().time);
         let is_full = self.scenario.supply.capacity.is_some_and(|places| inbox.present() >= places);
         if is_full || !inbox.offer(Queued { job, arrival: self.calendar.latest(), since: now }) {
             return false;
@@ -41,7 +42,7 @@ impl Machine<'_> {
         while self.inboxes[node].in_service.is_none()
             && let Some(next) = self.inboxes[node].take_next()
         {
-            if self.inboxes[node].sheds(next, now) {
+            if self.inboxes[node].sheds(next, self.calendar.present().time) {
                 let event = match next.job {
                     Job::Request(request) => Event::ShedRequest(request as u32),
                     Job::Message { message, .. } => Event::ShedMessage(message),
@@ -98,7 +99,7 @@ impl Machine<'_> {
     }
 
     fn postpones(&mut self, arrival: u64, delay: f64, event: Event) {
-        self.calendar.schedule(delay, event);
+        self.calendar.schedule_as(delay, event.precedence(delay == 0.0), event);
         if let Some(script) = &mut self.script {
             script.moved(arrival, self.calendar.scheduled());
         }

@@ -4,105 +4,123 @@
 //! addition, unless a later or concurrent removal explains the absence. The same holds the other way round. A read
 //! with an element that nobody has added is invented, and shows no update at all.
 
-use super::misses::{Acknowledged, Backlog, JudgedRead, Misses};
-use crate::consistency::{History, SetCall, SetReply};
-use pillars_core::sorting::SharedSort as _;
+use super::misses::{Acknowledged, Backlog, JudgedRead, Misses, earlier, positions};
+use super::packed_reads::{PackedReads, Reader, SetHistory};
+use crate::consistency::{EventKind, SetCall, SetReply};
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
 
 #[derive(Clone, Copy)]
 struct Read {
-    index: usize,
     began: f64,
     ended: f64,
 }
 
-/// The operations on one element.
-#[derive(Default)]
-struct Element {
-    /// Its removals and its additions, in the order of their starts. Without an acknowledgement, the end is infinite.
-    changes: [Vec<Acknowledged>; 2],
-    /// The positions of the reads of the whole set that contain it.
-    seen_by: Vec<usize>,
-    /// The reads of this element alone, with their answers.
-    questions: Vec<(Read, bool)>,
-}
-
-pub(super) fn set_misses(history: &History<SetCall, SetReply>) -> Misses {
-    let (elements, reads) = by_element(history);
-    let (mut misses, mut invented) = (Misses::default(), BTreeSet::new());
-    let mut stale: Vec<(f64, Range<usize>)> = vec![];
-    for element in elements.values() {
-        let mut judge = Judge::of(element);
-        for &at in &element.seen_by {
-            stale.extend(judge.observe(reads[at], true).map(|since| (since, at..at + 1)));
-            invented.extend(judge.is_invented(reads[at]).then_some(at));
-        }
-        judge.observe_absences(&element.seen_by, &reads, &mut stale);
-        for &(read, is_present) in &element.questions {
-            let own_start = (is_present && judge.is_invented(read)).then_some(read.began);
-            let stale_since = judge.observe(read, is_present).or(own_start);
-            misses.reads.push(JudgedRead { index: read.index, stale_since, is_whole: false });
-        }
-        misses.updates.extend(judge.backlogs.iter().flat_map(Backlog::last_misses));
-    }
-
-    let acknowledged = |index: usize| history.operations()[index].ended;
-    let first = misses.updates.iter().map(|it| acknowledged(it.0)).fold(f64::INFINITY, f64::min);
-    stale.extend(invented.iter().map(|&at| (first.min(reads[at].began), at..at + 1)));
-    if let Some(began) = invented.last().map(|&at| reads[at].began) {
-        for (_, last) in misses.updates.iter_mut().filter(|it| acknowledged(it.0) < began) {
-            *last = Some(last.map_or(began, |it| it.max(began)));
-        }
-    }
-
-    let judged = reads.iter().zip(oldest_of_each(stale, reads.len()));
-    misses.reads.extend(judged.map(|(read, stale_since)| JudgedRead {
-        index: read.index,
-        stale_since,
-        is_whole: true,
-    }));
-    misses
-}
-
-/// The operations on each element, and the answered reads of the whole set.
-fn by_element(history: &History<SetCall, SetReply>) -> (BTreeMap<i64, Element>, Vec<Read>) {
-    let (mut elements, mut reads) = (BTreeMap::<i64, Element>::new(), vec![]);
-    for (index, it) in history.operations().iter().enumerate().filter(|(_, it)| !it.has_failed()) {
-        let read = Read { index, began: it.invoked, ended: it.ended };
-        match (&it.call, it.reply()) {
-            (SetCall::Add(element) | SetCall::Remove(element), reply) => {
-                let kind = usize::from(matches!(it.call, SetCall::Add(_)));
-                let ended = reply.map_or(f64::INFINITY, |_| it.ended);
-                let change = Acknowledged { index, invoked: it.invoked, ended };
-                elements.entry(*element).or_default().changes[kind].push(change);
+/// Goes through the events in their order, and judges each read at its start.
+pub(super) fn set_misses(history: &SetHistory, packed: &PackedReads) -> Misses {
+    let positions = positions(history);
+    let mut set = Expected::of(history, &positions);
+    let (mut reader, mut reads, mut last_invention) = (Reader::of(packed), vec![], None);
+    for (position, event) in history.events().iter().enumerate() {
+        let (index, operation) = (event.operation, &history.operations()[event.operation]);
+        let read = Read { began: positions[index].0, ended: positions[index].1 };
+        match (&operation.call, event.kind, operation.reply()) {
+            (SetCall::Add(element) | SetCall::Remove(element), ..) => {
+                set.update(*element, position)
             }
-            (SetCall::Contains(element), Some(SetReply::Contained(is_present))) => {
-                elements.entry(*element).or_default().questions.push((read, *is_present));
+            (
+                SetCall::Contains(element),
+                EventKind::Invoked,
+                Some(SetReply::Contained(is_present)),
+            ) => {
+                let own_start =
+                    (*is_present && set.is_invented(*element, read)).then_some(read.began);
+                let stale_since = set.observe(*element, read, *is_present).or(own_start);
+                reads.push(JudgedRead { index, stale_since, is_whole: false });
             }
-            (SetCall::Read, Some(SetReply::Elements(present))) => {
-                for element in present {
-                    elements.entry(*element).or_default().seen_by.push(reads.len());
-                }
-                reads.push(read);
+            (SetCall::Read, EventKind::Invoked, Some(SetReply::Elements(kept))) => {
+                let (stale_since, is_invented) = set.judge(reader.elements(index, kept), read);
+                last_invention = is_invented.then_some(read.began).or(last_invention);
+                reads.push(JudgedRead { index, stale_since, is_whole: true });
             }
             _ => {}
         }
     }
-    (elements, reads)
+
+    let backlogs = set.judges.values().flat_map(|judge| &judge.backlogs);
+    let updates = backlogs.flat_map(Backlog::last_misses).map(|(index, last)| {
+        let invention = last_invention.filter(|began| positions[index].1 < *began);
+        (index, last.into_iter().chain(invention).reduce(f64::max))
+    });
+    Misses { reads, updates: updates.collect() }
 }
 
-/// For each of `count` positions, the earliest time of the ranges that contain it.
-fn oldest_of_each(mut ranges: Vec<(f64, Range<usize>)>, count: usize) -> Vec<Option<f64>> {
-    ranges.order_by(|a, b| a.0.total_cmp(&b.0));
-    let (mut oldest, mut open) = (vec![None; count], BTreeSet::from_iter(0..count));
-    for (since, range) in ranges {
-        while let Some(&at) = open.range(range.clone()).next() {
-            oldest[at] = Some(since);
-            open.remove(&at);
+/// What a read may return if it begins at the present position. Only its other elements need a closer look.
+struct Expected {
+    judges: BTreeMap<i64, Judge>,
+    /// The elements whose absence the calls so far do not explain, and those whose presence they do explain.
+    required: BTreeSet<i64>,
+    allowed: BTreeSet<i64>,
+    first_acknowledgement: f64,
+}
+
+impl Expected {
+    fn of(history: &SetHistory, positions: &[(f64, f64)]) -> Self {
+        let mut changes = BTreeMap::<i64, [Vec<Acknowledged>; 2]>::new();
+        let mut first_acknowledgement = f64::INFINITY;
+        for (index, it) in
+            history.operations().iter().enumerate().filter(|(_, it)| !it.has_failed())
+        {
+            if let SetCall::Add(element) | SetCall::Remove(element) = it.call {
+                let (kind, (invoked, ended)) =
+                    (usize::from(it.call == SetCall::Add(element)), positions[index]);
+                changes.entry(element).or_default()[kind].push(Acknowledged {
+                    index,
+                    invoked,
+                    ended,
+                });
+                first_acknowledgement = first_acknowledgement.min(ended);
+            }
+        }
+        let judges = changes.into_iter().map(|(element, all)| (element, Judge::of(all))).collect();
+        Self { judges, required: BTreeSet::new(), allowed: BTreeSet::new(), first_acknowledgement }
+    }
+
+    /// Takes in that a change of an element has begun or ended at this position.
+    fn update(&mut self, element: i64, position: usize) {
+        let Some(judge) = self.judges.get(&element) else { return };
+        // A read that takes longer has only more calls to explain it.
+        let instant = Read { began: position as f64 + 0.5, ended: position as f64 + 0.5 };
+        let is_required = judge.is_stale(instant, false);
+        let is_allowed = !judge.is_invented(instant) && !judge.is_stale(instant, true);
+        for (set, is_member) in [(&mut self.required, is_required), (&mut self.allowed, is_allowed)]
+        {
+            _ = if is_member { set.insert(element) } else { set.remove(&element) };
         }
     }
-    oldest
+
+    /// The oldest acknowledgement that a read of the whole set has missed, and whether it has an invented element.
+    fn judge(&mut self, elements: &BTreeSet<i64>, read: Read) -> (Option<f64>, bool) {
+        let missing = self.required.difference(elements).map(|it| (*it, false));
+        let surplus = elements.difference(&self.allowed).map(|it| (*it, true));
+        let (mut oldest, mut is_invented) = (None, false);
+        for (element, is_present) in Vec::from_iter(missing.chain(surplus)) {
+            oldest = earlier(oldest, self.observe(element, read, is_present));
+            is_invented |= is_present && self.is_invented(element, read);
+        }
+        let all = self.first_acknowledgement.min(read.began);
+        (if is_invented { Some(all) } else { oldest }, is_invented)
+    }
+
+    /// Notes what a read says about an element, and returns the oldest acknowledgement that it has missed.
+    fn observe(&mut self, element: i64, read: Read, is_present: bool) -> Option<f64> {
+        let judge = self.judges.get_mut(&element)?;
+        let version = judge.version(read, is_present);
+        judge.backlogs[usize::from(!is_present)].miss_after(version, read.began)
+    }
+
+    fn is_invented(&self, element: i64, read: Read) -> bool {
+        self.judges.get(&element).is_none_or(|judge| judge.is_invented(read))
+    }
 }
 
 /// Judges what reads say about one element. Each array has the removals first, and then the additions.
@@ -113,8 +131,9 @@ struct Judge {
 }
 
 impl Judge {
-    fn of(element: &Element) -> Self {
-        let versions = element.changes.each_ref().map(|changes| {
+    /// The changes are in the order of their starts. Without an acknowledgement, the end is infinite.
+    fn of(changes: [Vec<Acknowledged>; 2]) -> Self {
+        let versions = changes.each_ref().map(|changes| {
             let mut latest = f64::NEG_INFINITY;
             let version = |change: &Acknowledged| {
                 latest = latest.max(change.ended);
@@ -122,8 +141,9 @@ impl Judge {
             };
             changes.iter().map(version).collect()
         });
-        let backlogs = element.changes.each_ref().map(|changes| {
-            Backlog::of(changes.iter().copied().filter(|it| it.ended.is_finite()).collect())
+        let backlogs = changes.map(|mut changes| {
+            changes.retain(|it| it.ended.is_finite());
+            Backlog::of(changes)
         });
         Self { versions, backlogs }
     }
@@ -133,40 +153,16 @@ impl Judge {
         self.versions[1].first().is_none_or(|(invoked, _)| *invoked > read.ended)
     }
 
-    /// Notes what a read says, and returns the oldest acknowledgement that it has missed.
-    fn observe(&mut self, read: Read, is_present: bool) -> Option<f64> {
-        let versions = &self.versions[usize::from(is_present)];
-        let called = versions.partition_point(|(invoked, _)| *invoked <= read.ended);
-        let version = versions[..called].last().map_or(f64::NEG_INFINITY, |(_, ended)| *ended);
-        self.backlogs[usize::from(!is_present)].miss_after(version, read.began)
+    /// Whether a read that says so would miss a change.
+    fn is_stale(&self, read: Read, is_present: bool) -> bool {
+        self.backlogs[usize::from(!is_present)]
+            .is_missed(self.version(read, is_present), read.began)
     }
 
-    /// Observes the reads that lack the element, and adds the stale ones to `stale`.
-    ///
-    /// Visiting every read for every element would take quadratic time. But reads that begin before the first
-    /// addition miss nothing, and those that begin after the last removal all have the same explanation.
-    fn observe_absences(
-        &mut self,
-        seen_by: &[usize],
-        reads: &[Read],
-        stale: &mut Vec<(f64, Range<usize>)>,
-    ) {
-        let after = |time: f64| reads.partition_point(|it| it.began <= time);
-        let first = self.versions[1].first().map_or(reads.len(), |it| after(it.0));
-        let alike = self.versions[0].last().map_or(0, |it| after(it.0));
-
-        let starts = [0].into_iter().chain(seen_by.iter().map(|at| at + 1));
-        for (start, end) in starts.zip(seen_by.iter().copied().chain([reads.len()])) {
-            let start = start.max(first).min(end);
-            let middle = alike.clamp(start, end);
-            for (at, read) in (start..).zip(&reads[start..middle]) {
-                stale.extend(self.observe(*read, false).map(|since| (since, at..at + 1)));
-            }
-            if middle < end
-                && let Some(since) = self.observe(reads[end - 1], false)
-            {
-                stale.push((since, after(since).max(middle)..end));
-            }
-        }
+    /// The latest end of a change that can explain what a read says.
+    fn version(&self, read: Read, is_present: bool) -> f64 {
+        let versions = &self.versions[usize::from(is_present)];
+        let called = versions.partition_point(|(invoked, _)| *invoked <= read.ended);
+        versions[..called].last().map_or(f64::NEG_INFINITY, |(_, ended)| *ended)
     }
 }

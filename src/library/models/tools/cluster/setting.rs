@@ -48,6 +48,7 @@ impl Setting {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Origin {
     pub has_seed: bool,
+    pub lists_calls: bool,
     pub has_disk: bool,
     pub has_steps: bool,
     pub has_think: bool,

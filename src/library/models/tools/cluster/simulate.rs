@@ -46,7 +46,7 @@ impl Scenario {
     ) -> ScenarioResults<R::Object> {
         several("Scenario::survey", runs);
         self.check_without_disks();
-        ScenarioResults::of(self, R::runs(self, &replica, runs))
+        ScenarioResults::of(self, R::runs(&self.clone().packing(), &replica, runs))
     }
 }
 

@@ -1,8 +1,9 @@
 //! The faults of a run: those that the adversary adds, and what each does when it begins and ends.
 
 use super::adversary::Wish;
+use super::event::Event;
 use super::faults::Fault;
-use super::machine::{Event, Machine};
+use super::machine::Machine;
 use super::recording::Cause;
 use super::script::{Happens, Script};
 
@@ -103,10 +104,8 @@ impl Machine<'_> {
                 None
             }
             Fault::Pause { node, .. } => {
-                let now = self.calendar.now();
-                if let Some(recorder) =
-                    self.recorder.as_mut().filter(|_| self.nodes[*node].paused <= now)
-                {
+                let (now, is_over) = (self.now(), self.has_reached(self.nodes[*node].paused));
+                if let Some(recorder) = self.recorder.as_mut().filter(|_| is_over) {
                     recorder.begins(now, *node, Cause::Condition(String::new()));
                 }
                 None

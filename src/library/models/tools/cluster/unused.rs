@@ -9,6 +9,13 @@ use pillars_core::sim::Rng;
 impl Scenario {
     /// Raises a doubt for each setting that runs with the object `O` ignore.
     pub(crate) fn check_use<O: Workload>(&self) {
+        if self.origin.lists_calls && !self.origin.is_generated && self.keys > 1 {
+            unused(
+                "`keys` and `skewed_keys` have no effect, because the system lists its `calls`; put the keys into that \
+                 list, or leave `calls` out.",
+            );
+        }
+
         let has_keys = self.keys == 1 || O::read_all(1) != O::read_all(3);
         self.check_settings(O::HAS_CLIENTS, has_keys || self.popularity().is_some());
 
@@ -159,6 +166,12 @@ impl Scenario {
             );
         }
         self.seed(seed)
+    }
+
+    /// Notes whether the clients make the calls that a system lists.
+    pub(crate) fn listing(mut self, lists_calls: bool) -> Self {
+        self.origin.lists_calls = lists_calls;
+        self
     }
 
     /// Marks settings that were drawn at random, and so need not all matter.

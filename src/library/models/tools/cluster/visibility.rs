@@ -4,11 +4,12 @@
 //! checker for sets measures its "stable latency" in much the same way. Reads of our own would be more precise, but
 //! they would change the run.
 
-use super::misses::Misses;
+use super::misses::{Misses, positions};
 use super::outcome::Outcome;
+use super::set_misses::set_misses;
 use super::spread::Spread;
 use super::workload::Workload;
-use crate::consistency::History;
+use crate::consistency::{Event, History};
 use pillars_core::doubt::{Cause, Doubt};
 use pillars_core::number::{grouped, label};
 use pillars_core::sim::{Estimate, pooled};
@@ -27,22 +28,37 @@ pub struct Visibility {
 impl Visibility {
     /// That of a bare history, whose nodes are unknown. An update must be shown by the last read of its key.
     pub fn observed<O: Workload>(history: &History<O::Call, O::Reply>) -> Option<Self> {
-        Some(Self::of(&O::misses(history, &[])?, &times(history), &[], history.len()))
+        Some(Self::of(
+            &O::misses(history, &[])?,
+            history.events(),
+            &positions(history),
+            &[],
+            history.len(),
+        ))
     }
 
-    /// `times` has the start and the end of each operation, and `nodes` its node, if that is known. The final reads
-    /// begin at the index `finals`.
-    fn of(keys: &[Misses], times: &[(f64, f64)], nodes: &[usize], finals: usize) -> Self {
+    /// `spans` has the positions of each operation's start and end among the `events`, and `nodes` its node, if that
+    /// is known. The final reads begin at the index `finals`.
+    fn of(
+        keys: &[Misses],
+        events: &[Event],
+        spans: &[(f64, f64)],
+        nodes: &[usize],
+        finals: usize,
+    ) -> Self {
+        let between = |from: f64, to: f64| events[to as usize].at - events[from as usize].at;
         let node_count = BTreeSet::from_iter(nodes).len().max(1);
-        let duration = times[..finals].last().map_or(0.0, |last| last.0 - times[0].0);
+        let duration = spans[..finals].last().map_or(0.0, |last| between(spans[0].0, last.0));
 
         let mut found = Self::default();
         for key in keys {
             let (mut last_reads, mut client_reads) = (BTreeMap::new(), 0);
             for read in &key.reads {
-                let began = times[read.index].0;
+                let began = spans[read.index].0;
                 if read.index < finals {
-                    found.lags.push((read.index, began - read.stale_since.unwrap_or(began)));
+                    found
+                        .lags
+                        .push((read.index, between(read.stale_since.unwrap_or(began), began)));
                     client_reads += usize::from(read.is_whole);
                 }
                 if read.is_whole {
@@ -50,15 +66,17 @@ impl Visibility {
                 }
             }
 
-            // Up to this time, every node has answered a later read. A silent node has confirmed nothing.
+            // Up to this position, every node has answered a later read. A silent node has confirmed nothing.
             let confirmed = last_reads.values().copied().reduce(f64::min);
             let confirmed = confirmed.filter(|_| last_reads.len() == node_count);
             let read_interval = duration * node_count as f64 / client_reads.max(1) as f64;
             for &(operation, last_miss) in key.updates.iter().filter(|it| it.0 < finals) {
-                let acknowledged = times[operation].1;
+                let acknowledged = spans[operation].1;
                 let delay = match (last_miss, confirmed) {
                     (None, Some(confirmed)) if acknowledged <= confirmed => 0.0,
-                    (Some(miss), Some(confirmed)) if miss < confirmed => miss - acknowledged,
+                    (Some(miss), Some(confirmed)) if miss < confirmed => {
+                        between(acknowledged, miss)
+                    }
                     _ => f64::INFINITY,
                 };
                 let is_rarely_read = client_reads < 2 * node_count;
@@ -113,17 +131,28 @@ impl Visibility {
     }
 }
 
-fn times<Call, Reply>(history: &History<Call, Reply>) -> Vec<(f64, f64)> {
-    history.operations().iter().map(|it| (it.invoked, it.ended)).collect()
-}
-
 impl<O: Workload> Outcome<O> {
     /// How the updates have spread, if the object defines that.
     #[doc(hidden)]
     #[inline(never)]
     pub fn visibility(&self) -> Option<Visibility> {
-        let nodes = Vec::from_iter(self.asked.iter().map(|it| it.node));
-        let keys = O::misses(&self.history, &nodes)?;
-        Some(Visibility::of(&keys, &times(&self.history), &nodes, self.course.0.client_attempts))
+        Some(self.visibility_of(&self.misses()?))
+    }
+
+    pub(super) fn visibility_of(&self, keys: &[Misses]) -> Visibility {
+        let (history, finals) = (&self.history, self.course.0.client_attempts);
+        Visibility::of(keys, history.events(), &positions(history), &self.nodes(), finals)
+    }
+
+    /// For each key, which reads have missed which updates, if the object defines that.
+    pub(super) fn misses(&self) -> Option<Vec<Misses>> {
+        match self.packed_set() {
+            Some((history, packed)) => Some(vec![set_misses(history, packed)]),
+            None => O::misses(&self.history, &self.nodes()),
+        }
+    }
+
+    fn nodes(&self) -> Vec<usize> {
+        self.asked.iter().map(|it| it.node).collect()
     }
 }

@@ -50,6 +50,8 @@ pub(crate) struct Debt {
 pub(crate) struct Watched {
     pub seen: Seen,
     pub debts: Vec<Debt>,
+    /// The times at which the nodes of a system have crashed.
+    pub crashes: Vec<f64>,
     /// The nodes' timers, if the scenario measures them.
     pub timers: Timers,
 }

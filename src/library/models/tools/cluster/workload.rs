@@ -6,6 +6,7 @@ use super::facts::Facts;
 use super::losses::{lost_amount, lost_elements};
 use super::misses::{Misses, stale_operations, stale_reads};
 use super::outcome::Outcome;
+use super::packed_reads::PackedReads;
 use super::registers::{
     by_key, compare_and_set, lost_writes, reads_of_written, register, register_misses,
     register_replies, unordered, varied_changes,
@@ -72,7 +73,7 @@ pub trait Workload:
     }
 
     /// The number of acknowledged changes that were lost, and the number of all acknowledged
-    /// changes. A change is lost if no final read shows it or a change that replaced it. Final
+    /// changes. A change is lost if some final read shows neither it nor a change that replaced it. Final
     /// reads are those that began at the time `settled`, in milliseconds, or later.
     fn lost(history: &History<Self::Call, Self::Reply>, settled: f64) -> (usize, usize);
 
@@ -80,7 +81,7 @@ pub trait Workload:
     /// it misses an update that was acknowledged before it began, or returns an invented value. For
     /// an object of your own, no reads are counted by default.
     fn stale(history: &History<Self::Call, Self::Reply>) -> (usize, usize) {
-        Self::misses(history, &[]).map_or((0, 0), |keys| stale_reads(&keys))
+        Self::misses(history, &[]).map_or((0, 0), |keys| stale_reads(&keys, history.len()))
     }
 
     /// The indexes of the stale reads in the history, or `None` if the object does not define them, as by default.
@@ -94,6 +95,18 @@ pub trait Workload:
         _history: &History<Self::Call, Self::Reply>,
         _nodes: &[usize],
     ) -> Option<Vec<Misses>> {
+        None
+    }
+
+    /// The elements that a read of a set has returned. A simulation packs them, to save memory.
+    #[doc(hidden)]
+    fn elements_of(_reply: &mut Self::Reply) -> Option<&mut BTreeSet<i64>> {
+        None
+    }
+
+    /// The history itself, if the object is that set.
+    #[doc(hidden)]
+    fn as_set(_history: &History<Self::Call, Self::Reply>) -> Option<&History<SetCall, SetReply>> {
         None
     }
 
@@ -152,9 +165,13 @@ pub trait Workload:
 pub fn judge<O: Workload>(runs: &[Outcome<O>]) -> Vec<(Verdict, Facts)> {
     in_parallel(runs.len(), |number| {
         let run = &runs[number];
-        let requests = run.history.first_operations(run.course.0.client_attempts);
-        let updates = run.visibility().map_or_else(Vec::new, |it| it.updates);
-        Facts::of(run, O::stale(&requests), O::lost(&run.history, run.settled), updates)
+        let (requests, misses) = (run.course.0.client_attempts, run.misses());
+        let stale = match &misses {
+            Some(keys) => stale_reads(keys, requests),
+            None => O::stale(&run.history.first_operations(requests)),
+        };
+        let updates = misses.map_or_else(Vec::new, |keys| run.visibility_of(&keys).updates);
+        (run.verdict(), Facts::of(run, stale, O::lost(&run.history, run.settled), updates))
     })
 }
 
@@ -220,7 +237,7 @@ impl Workload for RegisterSpec {
     }
 
     fn lost(history: &History<RegisterCall, RegisterReply>, settled: f64) -> (usize, usize) {
-        lost_writes(&by_key(history), settled)
+        lost_writes(history, settled)
     }
 
     fn misses(history: &History<RegisterCall, RegisterReply>, _: &[usize]) -> Option<Vec<Misses>> {
@@ -288,7 +305,7 @@ impl Workload for KeyValueSpec {
     }
 
     fn lost(history: &History<KeyValueCall, RegisterReply>, settled: f64) -> (usize, usize) {
-        lost_writes(&by_key(history), settled)
+        lost_writes(history, settled)
     }
 
     fn misses(history: &History<KeyValueCall, RegisterReply>, _: &[usize]) -> Option<Vec<Misses>> {
@@ -331,7 +348,7 @@ impl Workload for MultiValueSpec {
     }
 
     fn lost(history: &History<KeyValueCall, MultiValueReply>, settled: f64) -> (usize, usize) {
-        lost_writes(&by_key(history), settled)
+        lost_writes(history, settled)
     }
 
     fn misses(
@@ -432,7 +449,15 @@ impl Workload for SetSpec {
     }
 
     fn misses(history: &History<SetCall, SetReply>, _: &[usize]) -> Option<Vec<Misses>> {
-        Some(vec![set_misses(history)])
+        Some(vec![set_misses(history, &PackedReads::default())])
+    }
+
+    fn elements_of(reply: &mut SetReply) -> Option<&mut BTreeSet<i64>> {
+        if let SetReply::Elements(elements) = reply { Some(elements) } else { None }
+    }
+
+    fn as_set(history: &History<SetCall, SetReply>) -> Option<&History<SetCall, SetReply>> {
+        Some(history)
     }
 
     fn lost(history: &History<SetCall, SetReply>, settled: f64) -> (usize, usize) {

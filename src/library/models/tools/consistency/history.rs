@@ -26,6 +26,20 @@ pub struct History<Call, Reply> {
     /// The open operation of each process that has one.
     open: BTreeMap<usize, usize>,
     latest: f64,
+    origin: Origin,
+}
+
+/// Whether a history was read from a file of Jepsen. Histories with the same events are equal wherever they come from.
+#[derive(Clone, Copy, Debug)]
+enum Origin {
+    Recorded,
+    Jepsen,
+}
+
+impl PartialEq for Origin {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
 }
 
 /// An operation of a client: who called it, when, and how it ended.
@@ -169,6 +183,26 @@ impl<Call, Reply> History<Call, Reply> {
             notes: vec![],
             open: BTreeMap::new(),
             latest: f64::NEG_INFINITY,
+            origin: Origin::Recorded,
+        }
+    }
+
+    /// An empty history for the events of a Jepsen test.
+    pub(super) fn of_jepsen() -> Self {
+        Self { origin: Origin::Jepsen, ..Self::new() }
+    }
+
+    pub(super) const fn is_from_jepsen(&self) -> bool {
+        matches!(self.origin, Origin::Jepsen)
+    }
+
+    /// Lets the operations fail that have returned with such a reply.
+    pub(super) fn fail_if(&mut self, is_void: impl Fn(&Reply) -> bool) {
+        for event in self.events.iter_mut().filter(|event| event.kind == EventKind::Returned) {
+            let operation = &mut self.operations[event.operation];
+            if operation.reply().is_some_and(&is_void) {
+                (operation.end, event.kind) = (Some(End::Failed), EventKind::Failed);
+            }
         }
     }
 
@@ -206,7 +240,7 @@ impl<Call, Reply> History<Call, Reply> {
         Call: Clone,
         Reply: Clone,
     {
-        let mut prefix = Self { notes: self.notes.clone(), ..Self::new() };
+        let mut prefix = Self { notes: self.notes.clone(), origin: self.origin, ..Self::new() };
         for &event in self.events.iter().take(events) {
             let operation = &self.operations[event.operation];
             if event.kind == EventKind::Invoked {
@@ -234,6 +268,7 @@ impl<Call, Reply> History<Call, Reply> {
             notes: self.notes.clone(),
             open: self.open.iter().filter(|it| *it.1 < count).map(|(a, b)| (*a, *b)).collect(),
             latest: self.latest,
+            origin: self.origin,
         }
     }
 

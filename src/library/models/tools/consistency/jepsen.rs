@@ -1,10 +1,12 @@
 //! Reads the histories of Jepsen tests, as text logs and in EDN.
 
+use super::calls::RegisterReply;
 use super::edn::{Edn, Reader, Wrong};
 use super::history::{End, History};
 use super::history_error::HistoryError;
 use super::jepsen_log::{Lines, LogEvent};
 use pillars_core::number::grouped;
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
 use std::io::Read;
@@ -63,6 +65,10 @@ impl<Call: JepsenCall> History<Call, Call::Reply> {
     /// The type decides which operations are read. `RegisterHistory::open` reads those of one
     /// register, and `KeyValueHistory::open` those whose values begin with a key, as in `:write [7 3]`.
     ///
+    /// A read of nil means that the register is empty, whereas Jepsen's checker accepts such a read at
+    /// any time. If that decides whether the history is linearizable, the verdict says so, and
+    /// [`History::ignoring_reads_of_nil`] gives Jepsen's verdict.
+    ///
     /// # Errors
     /// If the file cannot be opened or has more than 400 MB, and in the same cases as
     /// [`History::from_edn`] and [`History::from_log`].
@@ -82,7 +88,7 @@ impl<Call: JepsenCall> History<Call, Call::Reply> {
             Err(ReadError::whole(problem.to_owned()))
         } else if is_edn || first.starts_with(['{', '#']) {
             Self::from_edn(text)
-        } else if !text.is_empty() && !text.ends_with('\n') {
+        } else if !text.is_empty() && !text.ends_with(['\n', '\r']) {
             let problem = "the file ends in the middle of this line; copy the whole file again, or end \
                            the line if it is complete";
             Err(ReadError::at(text, text.len(), problem.to_owned()))
@@ -110,6 +116,7 @@ impl<Call: JepsenCall> History<Call, Call::Reply> {
     /// If a line has none of these forms, if the events do not form a history, or if there is no
     /// operation or more than 2 million.
     pub fn from_log(text: &str) -> Result<Self, ReadError> {
+        let text = &*with_line_feeds(text);
         let (mut reading, mut lines) = (Reading::new(), Lines::default());
         let mut begin = 0;
         for (number, line) in (1u32..).zip(text.split_inclusive('\n')) {
@@ -181,6 +188,35 @@ impl<Call: JepsenCall> History<Call, Call::Reply> {
             reading.event(process, kind, function, value, at, has_reason).map_err(wrong)?;
         }
         reading.finished()
+    }
+}
+
+impl<Call: Clone> History<Call, RegisterReply> {
+    /// The history in which each read that returned nil counts as failed. This is the convention of
+    /// Jepsen's checker, Knossos, for which nil stands for an unknown value. It hides a bug that
+    /// empties a register.
+    ///
+    /// ```
+    /// # use pillars_tools::consistency::*;
+    /// let log = "0 :invoke :write 6\n0 :ok :write 6\n1 :invoke :read nil\n1 :ok :read nil\n";
+    /// let (history, checker) = (RegisterHistory::from_log(log).unwrap(), ConsistencyChecker::new());
+    /// assert!(checker.check(&RegisterSpec, &history).is_violation());
+    /// assert!(checker.check(&RegisterSpec, &history.ignoring_reads_of_nil()).is_linearizable());
+    /// ```
+    #[must_use]
+    pub fn ignoring_reads_of_nil(&self) -> Self {
+        let mut history = self.clone();
+        history.fail_if(|reply| *reply == RegisterReply::Value(None));
+        history
+    }
+}
+
+/// The text with `\n` at the end of each line.
+fn with_line_feeds(text: &str) -> Cow<'_, str> {
+    if text.contains('\r') {
+        text.replace("\r\n", "\n").replace('\r', "\n").into()
+    } else {
+        text.into()
     }
 }
 
@@ -278,8 +314,8 @@ struct Reading<Call: JepsenCall> {
 }
 
 impl<Call: JepsenCall> Reading<Call> {
-    const fn new() -> Self {
-        Self { history: History::new(), functions: BTreeMap::new() }
+    fn new() -> Self {
+        Self { history: History::of_jepsen(), functions: BTreeMap::new() }
     }
 
     fn finished(self) -> Result<History<Call, Call::Reply>, ReadError> {

@@ -1,7 +1,7 @@
 //! Linearizability (Herlihy and Wing, 1990): there is an order of the operations in which each
 //! takes effect between its start and its end, and in which all replies are correct.
 
-use super::hint::Hint;
+use super::hint::{Finds, Hint, RegisterHint};
 use super::history::{Event, EventKind, History};
 use super::limit::{Limit, Turns};
 use super::machine::Machine;
@@ -144,7 +144,31 @@ pub fn judge<S: Specification>(
     checker: &ConsistencyChecker,
     history: &History<S::Call, S::Reply>,
 ) -> Verdict {
-    let spans = spans(history);
+    let mut spans = spans(history);
+    let mut verdict = judge_spans(specification, checker, history, &spans);
+    let (Verdict::Violation(violation), true) = (&mut verdict, history.is_from_jepsen()) else {
+        return verdict;
+    };
+
+    // Jepsen's checker accepts a read of nil in any state, so such a read constrains it as little as one that has failed.
+    let reads_nil = Hint::Register(RegisterHint { finds: Finds::Only(None), leaves: None });
+    let mut has_any = false;
+    for (span, operation) in spans.iter_mut().zip(history.operations()) {
+        if specification.hint(&operation.call, operation.reply()) == reads_nil {
+            (span.fails, has_any) = (true, true);
+        }
+    }
+    violation.differs_from_jepsen =
+        has_any && !judge_spans(specification, checker, history, &spans).is_violation();
+    verdict
+}
+
+fn judge_spans<S: Specification>(
+    specification: &S,
+    checker: &ConsistencyChecker,
+    history: &History<S::Call, S::Reply>,
+    spans: &[Span],
+) -> Verdict {
     let parts = parts(specification, history);
     let mut waiting: VecDeque<&Part> = parts.iter().collect();
     let mut turns = Turns::new(checker.visits, checker.time, parts.len());
@@ -159,7 +183,7 @@ pub fn judge<S: Specification>(
         let until = worst.as_ref().map_or(u32::MAX, |known| known.prefix as u32 - 2);
         let mut limit = turns.next(waiting.len());
         let mut problem = Problem::new(specification, history, part);
-        let found = problem.attempt(&spans, until, &mut limit);
+        let found = problem.attempt(spans, until, &mut limit);
         match found.answer {
             Answer::Order => orders.push(found.order),
             Answer::Stopped if limit.out_of_time && turns.has_another() => waiting.push_back(part),
@@ -169,8 +193,8 @@ pub fn judge<S: Specification>(
                 stopped.push_back(part);
             }
             Answer::NoOrder => {
-                let run = |until| problem.attempt(&spans, until, &mut limit);
-                let violation = violation(found, until, part, &spans, history, run);
+                let run = |until| problem.attempt(spans, until, &mut limit);
+                let violation = violation(found, until, part, spans, history, run);
                 // Try the stopped objects again: they now need an order only up to this violation, which may be easier.
                 waiting.append(&mut stopped);
                 if !violation.shortest {
@@ -185,7 +209,7 @@ pub fn judge<S: Specification>(
             Verdict::Violation(Violation { shortest: stopped.is_empty(), ..violation })
         }
         None if !stopped.is_empty() => Verdict::Unknown { visited, out_of_time },
-        None => Verdict::Linearizable { order: merged(orders, &spans) },
+        None => Verdict::Linearizable { order: merged(orders, spans) },
     }
 }
 
@@ -224,6 +248,7 @@ struct Problem<'a> {
     /// For each operation of the part, its kind with its reply, and its kind when it is treated as pending.
     kinds: Vec<[u32; 2]>,
     hints: Vec<Hint>,
+    initial: Option<i64>,
 }
 
 impl<'a> Problem<'a> {
@@ -243,7 +268,7 @@ impl<'a> Problem<'a> {
             hints.iter_mut().for_each(Hint::forget_register);
         }
         let kinds = of.as_chunks().0.to_vec();
-        Self { part, machine, kinds, hints }
+        Self { part, machine, kinds, hints, initial: specification.initial_value() }
     }
 
     /// Searches for an order that explains the events up to the event `until`. Operations that end later count as
@@ -271,8 +296,8 @@ impl<'a> Problem<'a> {
         of.extend(of_pending);
         named.extend(named_pending);
         let twins = twins(&of, &completed, self.hints.len());
-        let (hints, objects) = (self.hints.as_slice(), vec![]);
-        let kinds = Kinds { of, hints, objects, completed: completed.len(), twins };
+        let (hints, objects, initial) = (self.hints.as_slice(), vec![], self.initial);
+        let kinds = Kinds { of, hints, objects, initial, completed: completed.len(), twins };
         let mut order = RealTime::new(completed, pending);
         let found = search(&mut order, &mut self.machine, &kinds, limit);
         let order = found.order.into_iter().map(|it| named[it as usize]).collect();
@@ -331,7 +356,16 @@ fn violation<Call, Reply>(
     let begun = |it: &usize| spans[*it].begins <= end;
     let operations = part.operations.iter().copied().filter(begun).collect();
     let Event { at, operation: unplaced, .. } = history.events()[end as usize];
-    Violation { key: part.key, prefix: end as usize + 1, at, operations, unplaced, order, shortest }
+    Violation {
+        key: part.key,
+        prefix: end as usize + 1,
+        at,
+        operations,
+        unplaced,
+        order,
+        shortest,
+        differs_from_jepsen: false,
+    }
 }
 
 /// Merges the orders of the objects into one order of all operations. Each operation takes effect as soon as it has

@@ -25,7 +25,7 @@ pub(super) struct Lookahead {
     held: Vec<u32>,
     /// A stack of the values that the placed operations have overwritten, for backtracking.
     undo: Vec<u32>,
-    /// For each value, whether exactly one operation writes it, placed or not.
+    /// For each value, whether its only source is one operation, placed or not.
     is_unique: Vec<bool>,
     /// For each value, the latest start of a completed operation that needs it, placed or not.
     latest: Vec<u32>,
@@ -41,10 +41,17 @@ struct Step {
 
 impl Lookahead {
     /// `hints` describes the completed operations, followed by the pending ones. `objects` has the register of each
-    /// operation, numbered from 0, and `begins` has the start of each completed operation.
-    pub(super) fn new(hints: &[RegisterHint], objects: &[u32], begins: &[u32]) -> Self {
+    /// operation, numbered from 0, and `begins` has the start of each completed operation. All registers start with
+    /// `initial`.
+    pub(super) fn new(
+        hints: &[RegisterHint],
+        objects: &[u32],
+        begins: &[u32],
+        initial: Option<i64>,
+    ) -> Self {
         let count = objects.iter().max().map_or(1, |&last| last + 1);
-        let mut values: Vec<(u32, Option<i64>)> = (0..count).map(|object| (object, None)).collect();
+        let mut values: Vec<(u32, Option<i64>)> =
+            (0..count).map(|object| (object, initial)).collect();
         for (hint, &object) in hints.iter().zip(objects) {
             values.extend(hint.leaves.map(|value| (object, Some(value))));
             values.extend(match hint.finds {
@@ -76,13 +83,14 @@ impl Lookahead {
             cared: zeros.clone(),
             left: zeros.clone(),
             avoiding: vec![0; count as usize],
-            held: (0..count).map(|object| number(object, None)).collect(),
+            held: (0..count).map(|object| number(object, initial)).collect(),
             undo: vec![],
             is_unique: vec![],
             latest: zeros,
         };
         (0..hints.len()).for_each(|operation| lookahead.add(operation as u32, 1));
         lookahead.is_unique = lookahead.left.iter().map(|&left| left == 1).collect();
+        lookahead.held.iter().for_each(|&held| lookahead.is_unique[held as usize] = false);
         for (step, &begins) in lookahead.steps.iter().zip(begins) {
             if let Some(latest) = lookahead.latest.get_mut(step.needs as usize) {
                 *latest = begins.max(*latest);
@@ -225,7 +233,7 @@ mod tests {
         let write = |value| RegisterHint { finds: Finds::Anything, leaves: Some(value) };
         let read = |value| RegisterHint { finds: Finds::Only(value), leaves: None };
         let hints = [write(1), write(2), read(Some(1)), read(Some(2)), write(3), write(1)];
-        let mut ahead = Lookahead::new(&hints, &[0; 6], &[0, 1, 2, 5, 4]);
+        let mut ahead = Lookahead::new(&hints, &[0; 6], &[0, 1, 2, 5, 4], None);
         assert!(ahead.is_forgotten(0) && !ahead.is_hopeless());
         let free = |first_end| [0, 1, 4].map(|it| ahead.is_free(it, first_end));
         assert_eq!(free(3), [true, false, true]);
@@ -243,11 +251,11 @@ mod tests {
         assert!(!ahead.is_dead_end(4) && !ahead.is_forgotten(0));
         ahead.place(5);
         assert!(ahead.is_dead_end(4));
-        assert!(Lookahead::new(&[read(Some(7))], &[0], &[0]).is_hopeless());
-        assert!(!Lookahead::new(&[read(None)], &[0], &[0]).is_hopeless());
+        assert!(Lookahead::new(&[read(Some(7))], &[0], &[0], None).is_hopeless());
+        assert!(!Lookahead::new(&[read(None)], &[0], &[0], None).is_hopeless());
         // With two registers, a read that still needs the value of one register does not constrain the other.
         let hints = [write(1), write(1), write(2), read(Some(1))];
-        let mut ahead = Lookahead::new(&hints, &[0, 1, 1, 0], &[0; 4]);
+        let mut ahead = Lookahead::new(&hints, &[0, 1, 1, 0], &[0; 4], None);
         ahead.place(0);
         ahead.place(1);
         assert_eq!((ahead.is_forgotten(0), ahead.is_forgotten(1)), (false, true));

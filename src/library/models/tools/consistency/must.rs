@@ -16,6 +16,8 @@ pub(super) struct Programs<'a> {
     pub lanes: &'a [Vec<u32>],
     /// For each pending operation, its process and the number of that process's completed operations before it.
     pub after: &'a [(usize, u32)],
+    /// The value of each register before the first write. A read of it need not follow a write of the same value.
+    pub initial: Option<i64>,
 }
 
 /// For each operation, the operations that must come before it. Constraints that follow from the order within its
@@ -66,7 +68,7 @@ struct Known {
 
 impl Known {
     fn of(programs: &Programs<'_>) -> Option<Self> {
-        let &Programs { hints, objects, lanes, after } = programs;
+        let &Programs { hints, objects, lanes, after, initial } = programs;
         let completed = hints.len() - after.len();
         let needs = |it: usize| match hints[it].finds {
             Finds::Only(value) => Some(value),
@@ -75,7 +77,7 @@ impl Known {
         // For each register and value, the operation that writes the value, or `None` if several operations do.
         let mut leaver: BTreeMap<(u32, i64), Option<u32>> = BTreeMap::new();
         for (it, hint) in (0..).zip(hints) {
-            if let Some(value) = hint.leaves {
+            if let Some(value) = hint.leaves.filter(|value| Some(*value) != initial) {
                 let one = leaver.entry((objects[it as usize], value));
                 one.and_modify(|one| *one = None).or_insert(Some(it));
             }
@@ -242,7 +244,7 @@ mod tests {
 
     fn before(hints: &[RegisterHint], lanes: &[Vec<u32>]) -> Option<Vec<Vec<u32>>> {
         let objects = vec![0; hints.len()];
-        let programs = Programs { hints, objects: &objects, lanes, after: &[] };
+        let programs = Programs { hints, objects: &objects, lanes, after: &[], initial: None };
         Must::of(&programs).map(|must| must.before)
     }
 

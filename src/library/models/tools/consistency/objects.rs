@@ -14,7 +14,7 @@ use super::{ConsistencyChecker, History, Verdict, judge};
 use std::collections::{BTreeSet, VecDeque};
 
 /// The specification of a register: it holds an integer, or nil at first, and offers read, write
-/// and compare-and-set.
+/// and compare-and-set. [`RegisterSpec::starting_at`] gives it another initial value.
 ///
 /// ```
 /// # use pillars_tools::consistency::*;

@@ -55,6 +55,8 @@ pub(super) struct Kinds<'a> {
     pub(super) hints: &'a [Hint],
     /// The object of each operation, numbered from 0. It may be empty if there is only one object.
     pub(super) objects: Vec<u32>,
+    /// The value of each register before the first write.
+    pub(super) initial: Option<i64>,
     /// The number of completed operations.
     pub(super) completed: usize,
     /// For each operation, an operation of the same kind that must be placed before it, if there is one.
@@ -186,8 +188,8 @@ impl Kinds<'_> {
     fn lookahead(&self, begins: &[u32]) -> Option<Lookahead> {
         let hints = self.registers()?;
         match self.objects.is_empty() {
-            true => Some(Lookahead::new(&hints, &vec![0; hints.len()], begins)),
-            false => Some(Lookahead::new(&hints, &self.objects, begins)),
+            true => Some(Lookahead::new(&hints, &vec![0; hints.len()], begins, self.initial)),
+            false => Some(Lookahead::new(&hints, &self.objects, begins, self.initial)),
         }
     }
 }

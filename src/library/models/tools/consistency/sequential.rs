@@ -99,7 +99,8 @@ impl ConsistencyChecker {
         let mut twins = vec![None; completed];
         let alike = of[completed..].iter().zip(&after).zip(completed as u32..);
         twins.extend(alike.map(|((&kind, &(lane, _)), it)| last.insert((kind, lane), it)));
-        let kinds = Kinds { of, hints: &hints, objects, completed, twins };
+        let initial = specification.initial_value();
+        let kinds = Kinds { of, hints: &hints, objects, initial, completed, twins };
         let lanes: Vec<Vec<u32>> = lanes.into_values().collect();
         let mut order = Program::new(lanes, after, completed);
         let registers = kinds.registers();
@@ -115,7 +116,7 @@ impl ConsistencyChecker {
         if let (Answer::Stopped, Some(hints)) = (found.answer, registers)
             && !limit.out_of_time
         {
-            if order.concludes(&hints, &kinds.objects) {
+            if order.concludes(&hints, &kinds.objects, initial) {
                 limit = Limit::new(self.visits - quick, self.time);
                 found = search(&mut order, &mut machine, &kinds, &mut limit);
                 visited += limit.visited();
@@ -179,9 +180,9 @@ impl Program {
 
     /// Resets the search and derives the ordering constraints. Returns `false` if the constraints contradict each
     /// other.
-    fn concludes(&mut self, hints: &[RegisterHint], objects: &[u32]) -> bool {
+    fn concludes(&mut self, hints: &[RegisterHint], objects: &[u32], initial: Option<i64>) -> bool {
         self.placed.fill(0);
-        let programs = Programs { hints, objects, lanes: &self.lanes, after: &self.after };
+        let programs = Programs { hints, objects, lanes: &self.lanes, after: &self.after, initial };
         let must = Must::of(&programs);
         let is_possible = must.is_some();
         self.must = must.unwrap_or_else(|| Must::nothing(hints.len()));

@@ -79,6 +79,12 @@ pub trait Specification {
         vec![]
     }
 
+    /// The value that each register holds at first, if the hints describe registers that do not start with nil.
+    #[doc(hidden)]
+    fn initial_value(&self) -> Option<i64> {
+        None
+    }
+
     /// The checks of eventual consistency, which only the library's own objects have.
     #[doc(hidden)]
     fn eventual_checks(&self) -> Option<EventualChecks<Self::Call, Self::Reply>> {

@@ -69,8 +69,11 @@ pub(crate) enum Retention {
     Unknown,
 }
 
+/// The times at which nodes have crashed during a history, or `None` if they may have crashed at any time.
+pub(super) type Crashes<'a> = Option<&'a [f64]>;
+
 /// Judges the reads that began at a time or later.
-type RetentionCheck<Call, Reply> = fn(&History<Call, Reply>, f64) -> Retention;
+type RetentionCheck<Call, Reply> = fn(&History<Call, Reply>, f64, Crashes) -> Retention;
 
 /// The checks of one of the library's objects.
 #[doc(hidden)]

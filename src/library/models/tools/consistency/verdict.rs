@@ -50,6 +50,20 @@ pub struct Violation {
     /// Whether this is known to be the shortest prefix that no order explains. It is, unless the
     /// checker reached a limit.
     pub shortest: bool,
+    /// Whether the history was read from a file of Jepsen, and no violation is found if its reads of nil
+    /// are ignored. Here such a read means that the register is empty, whereas Jepsen's checker
+    /// accepts it at any time.
+    pub differs_from_jepsen: bool,
+}
+
+impl Violation {
+    /// The sentence that explains why Jepsen gives another verdict, if it does.
+    #[doc(hidden)]
+    pub const fn note_on_jepsen(&self) -> Option<&'static str> {
+        let note = "This verdict rests on a read of nil, which here means that the register is empty. Jepsen's checker \
+                    accepts such a read at any time; to do the same, check `history.ignoring_reads_of_nil()`.";
+        if self.differs_from_jepsen { Some(note) } else { None }
+    }
 }
 
 impl Verdict {
@@ -89,7 +103,10 @@ impl Verdict {
                 let first = list(first);
                 format!("Linearizable. The operations may have taken effect as{first}{more}")
             }
-            Self::Violation(Violation { key, prefix, at, unplaced, order, shortest, .. }) => {
+            Self::Violation(violation) => {
+                let Violation { key, prefix, at, unplaced, order, shortest, .. } = violation;
+                let note =
+                    violation.note_on_jepsen().map_or_else(String::new, |it| format!("\n{it}"));
                 let object = key.map_or_else(String::new, |key| format!(" on object {key}"));
                 let at = rounded(*at);
                 let what = format!(
@@ -99,7 +116,7 @@ impl Verdict {
                 if !shortest {
                     return format!(
                         "{what}; the limit was reached before it was known which is the first \
-                         without a place"
+                         without a place{note}"
                     );
                 }
                 let last = match order.is_empty() {
@@ -109,7 +126,7 @@ impl Verdict {
                 let unplaced = list(&[*unplaced]);
                 format!(
                     "{what}: there is no place for{unplaced}\nAn order that explains all before it \
-                     ends with{last}"
+                     ends with{last}{note}"
                 )
             }
             Self::Unknown { visited, out_of_time } => {

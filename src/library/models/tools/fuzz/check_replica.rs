@@ -199,7 +199,7 @@ impl Fuzzer {
             }
             let scenario = (!violations.is_empty()).then(|| scenario.clone());
             successes.has_updates = self.keeps_updates
-                && retention::<O>(&outcome.history, outcome.settled) != Retention::NoUpdates;
+                && retention::<O>(&outcome.history, outcome.settled, None) != Retention::NoUpdates;
             let (steps, seen) = (outcome.steps, outcome.watched.seen);
             let is_undecided = !is_decided;
             Judged { scenario, violations, steps, is_undecided, seen, successes, is_last: false }

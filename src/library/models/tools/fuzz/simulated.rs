@@ -17,8 +17,9 @@ pub(crate) fn mark_inventions<O: Workload>(model: Consistency, runs: &mut [Outco
             Ok(None) => {}
             Ok(Some(found)) => {
                 let client = |it: usize| format!("client {}", run.history.operations()[it].process);
+                let history = run.history_with(&|it| it == found.operation);
                 let (property, what) =
-                    (model.safety_name(), found.told::<O>(&run.history, &client, None));
+                    (model.safety_name(), found.told::<O>(&history, &client, None));
                 run.broken = Some(Broken { property, what, at: found.at, step: run.steps });
             }
             Err(Undecided) => undecided += 1,

@@ -249,7 +249,7 @@ impl Judge<'_> {
         if !self.fuzzer.keeps_updates {
             return Ok(None);
         }
-        match retention::<O>(&outcome.history, outcome.settled) {
+        match retention::<O>(&outcome.history, outcome.settled, Some(&outcome.watched.crashes)) {
             Retention::Lost(read, why) => Ok(Some(lack(KEPT, outcome, Evidence::Lost(read, why)))),
             Retention::Kept | Retention::NoUpdates => Ok(None),
             Retention::Unknown => Err(Undecided),

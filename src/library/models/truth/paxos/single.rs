@@ -339,6 +339,7 @@ impl Replica for Paxos {
         if let Some(decided) = self.decided {
             return out.reply(request, ConsensusReply::Decided(decided));
         }
+        self.waiting.retain(|it| !out.has_expired(*it));
         self.waiting.push(request);
         if self.own.is_none() {
             self.own = Some(value);

@@ -1,24 +1,25 @@
 //! Clients and the leader (Ongaro 2014, chapter 6).
 
-use super::log::{ClientCommand, Command, CommandId};
+use super::log::{ClientCommand, Command, CommandId, Entry};
 use super::message::RaftMessage;
 use super::replica::Raft;
 use super::settings::Reads;
 use super::store::Known;
+use crate::retransmission::Retransmission;
 use pillars_tools::cluster::{Outbox, Request};
 use pillars_tools::consistency::{KeyValueCall, RegisterCall, RegisterReply};
 use pillars_tools::encoded;
+use std::collections::BTreeMap;
 
 /// A request of this node's clients that has not been answered.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Open {
     request: Request,
     call: KeyValueCall,
-    /// When the request was last sent to the leader.
-    told: f64,
+    retransmission: Retransmission,
 }
 
-encoded! { struct Open { request, call, told } }
+encoded! { struct Open { request, call, retransmission } }
 
 impl Raft {
     /// Receives a request from a client of this node.
@@ -28,79 +29,109 @@ impl Raft {
         call: KeyValueCall,
         out: &mut Outbox<Self>,
     ) {
-        let serial = self.serial;
+        // If the retry timer is already running, its next tick comes too soon.
+        let (serial, retransmission) = (self.serial, Retransmission::after(self.retries.into()));
         self.serial += 1;
-        self.open.insert(serial, Open { request, call, told: f64::NEG_INFINITY });
-        self.forward_request(serial, out);
+        self.open.insert(serial, Open { request, call, retransmission });
+        self.forward_requests(&[serial], out);
         self.set_retry_timer(out);
-    }
-
-    /// Sends an open request to the leader, if one is known.
-    fn forward_request(&mut self, serial: u64, out: &mut Outbox<Self>) {
-        let Some(leader) = self.leader else { return };
-        let Some((&oldest, _)) = self.open.first_key_value() else { return };
-        let Some(open) = self.open.get_mut(&serial) else { return };
-        open.told = out.now();
-        let id = CommandId { node: self.node, session: self.session, serial };
-        let command = ClientCommand { id, oldest, call: open.call };
-        if leader == self.node {
-            self.handle_command(command, out);
-        } else {
-            out.send(leader, RaftMessage::Forward(command));
-        }
     }
 
     /// Sends all open requests to a new leader.
     pub(super) fn forward_open_requests(&mut self, out: &mut Outbox<Self>) {
-        self.forward_requests_sent_by(f64::INFINITY, out);
+        self.forget_expired_requests(out);
+        for open in self.open.values_mut() {
+            open.retransmission = Retransmission::after(1);
+        }
+        let serials: Vec<u64> = self.open.keys().copied().collect();
+        self.forward_requests(&serials, out);
     }
 
-    /// Repeats requests that may have been lost.
+    /// Repeats the requests that are overdue, because they may have been lost.
     pub(super) fn retry_requests(&mut self, out: &mut Outbox<Self>) {
         self.retries = false;
-        self.forward_requests_sent_by(out.now() - self.settings.heartbeat, out);
+        self.forget_expired_requests(out);
+        let mut overdue = vec![];
+        for (serial, open) in &mut self.open {
+            if open.retransmission.tick() {
+                overdue.push(*serial);
+            }
+        }
+        self.forward_requests(&overdue, out);
         if !self.open.is_empty() {
             self.set_retry_timer(out);
         }
     }
 
-    fn forward_requests_sent_by(&mut self, time: f64, out: &mut Outbox<Self>) {
-        let open = self.open.iter().filter(|(_, open)| open.told <= time);
-        let serials: Vec<u64> = open.map(|(serial, _)| *serial).collect();
-        for serial in serials {
-            self.forward_request(serial, out);
+    fn forget_expired_requests(&mut self, out: &Outbox<Self>) {
+        self.open.retain(|_, open| !out.has_expired(open.request));
+    }
+
+    /// Sends open requests to the leader, if one is known. They share one message, so that a backlog does not flood it.
+    fn forward_requests(&mut self, serials: &[u64], out: &mut Outbox<Self>) {
+        let Some(leader) = self.leader.filter(|_| !serials.is_empty()) else { return };
+        let Some((&oldest, _)) = self.open.first_key_value() else { return };
+        let command = |&serial: &u64| {
+            let id = CommandId { node: self.node, session: self.session, serial };
+            ClientCommand { id, oldest, call: self.open[&serial].call }
+        };
+        let commands = serials.iter().map(command).collect();
+        if leader == self.node {
+            self.handle_commands(leader, commands, out);
+        } else {
+            out.send(leader, RaftMessage::Forward(commands));
         }
     }
 
-    /// Receives a client's command, as the leader.
-    pub(super) fn handle_command(&mut self, command: ClientCommand, out: &mut Outbox<Self>) {
+    /// Receives the commands of one node's clients, as the leader.
+    pub(super) fn handle_commands(
+        &mut self,
+        from: usize,
+        commands: Vec<ClientCommand>,
+        out: &mut Outbox<Self>,
+    ) {
         // The sender is wrong about the leader, and will try again.
         if !self.is_leader() {
             return;
         }
-        match self.store.known(command.id) {
-            Known::Replied(reply) if !self.settings.broken.applies_twice => {
-                return self.send_reply(command.id, reply, out);
+
+        let (last_index, reads, mut replies) = (self.last_index(), self.reads.len(), vec![]);
+        for command in commands {
+            match self.store.known(command.id) {
+                Known::Replied(reply) if !self.settings.broken.applies_twice => {
+                    replies.push((command.id, reply));
+                }
+                Known::Forgotten => {}
+                _ => self.take_command(command, out.now()),
             }
-            Known::Forgotten => return,
-            _ => {}
         }
+        if !replies.is_empty() {
+            self.send_replies(from, replies, out);
+        }
+
+        let has_new_reads = self.reads.len() > reads;
+        if self.last_index() > last_index {
+            self.replicate(out);
+        }
+        if has_new_reads {
+            self.serve_reads(out);
+            if !self.reads.is_empty() {
+                self.broadcast_append_entries(out);
+            }
+        }
+    }
+
+    /// Adds a command to the log or to the waiting reads, unless it is there already.
+    fn take_command(&mut self, command: ClientCommand, now: f64) {
         if !self.under_way.insert(command.id) && !self.settings.broken.applies_twice {
             return;
         }
         match (command.call.call, self.settings.reads) {
-            (RegisterCall::Read, Reads::Unchecked) => {
-                self.reads.push((f64::NEG_INFINITY, command));
-                self.serve_reads(out);
-            }
+            (RegisterCall::Read, Reads::Unchecked) => self.reads.push((f64::NEG_INFINITY, command)),
             (RegisterCall::Read, Reads::Confirmed | Reads::Leased(_)) => {
-                self.reads.push((out.now(), command));
-                self.serve_reads(out);
-                if !self.reads.is_empty() {
-                    self.broadcast_append_entries(out);
-                }
+                self.reads.push((now, command))
             }
-            _ => self.append_command(Command::Client(command), out),
+            _ => self.log.push(Entry { term: self.term, command: Command::Client(command) }),
         }
     }
 
@@ -127,40 +158,42 @@ impl Raft {
             _ => self.followed_since(now),
         };
         let ready = self.reads.partition_point(|(came, _)| *came <= led_until);
-        for (_, ClientCommand { id, call, .. }) in self.reads.drain(..ready).collect::<Vec<_>>() {
+        let mut replies: BTreeMap<usize, Vec<_>> = BTreeMap::new();
+        for (_, ClientCommand { id, call, .. }) in self.reads.drain(..ready) {
             self.under_way.remove(&id);
-            let reply = self.store.read(call.key);
-            self.send_reply(id, reply, out);
+            replies.entry(id.node).or_default().push((id, self.store.read(call.key)));
+        }
+        for (node, replies) in replies {
+            self.send_replies(node, replies, out);
         }
     }
 
-    /// Sends the reply to a command: the leader to the node that forwarded it, and that node to its
-    /// client.
-    pub(super) fn send_reply(
+    /// Sends the replies to commands of one node's clients: the leader to that node, and that node to its clients.
+    pub(super) fn send_replies(
         &mut self,
-        id: CommandId,
-        reply: RegisterReply,
+        node: usize,
+        replies: Vec<(CommandId, RegisterReply)>,
         out: &mut Outbox<Self>,
     ) {
-        let CommandId { node, session, serial } = id;
-        if node != self.node {
-            if self.is_leader() {
-                out.send(node, RaftMessage::Reply { session, serial, reply });
+        if node == self.node {
+            self.handle_replies(replies, out);
+        } else if self.is_leader() {
+            out.send(node, RaftMessage::Reply(replies));
+        }
+    }
+
+    /// Passes replies on to the clients of this node, unless it has crashed since their requests.
+    pub(super) fn handle_replies(
+        &mut self,
+        replies: Vec<(CommandId, RegisterReply)>,
+        out: &mut Outbox<Self>,
+    ) {
+        for (id, reply) in replies {
+            if id.session == self.session
+                && let Some(open) = self.open.remove(&id.serial)
+            {
+                out.reply(open.request, reply);
             }
-        } else if session == self.session {
-            self.handle_reply(serial, reply, out);
-        }
-    }
-
-    /// Passes the reply on to a client of this node.
-    pub(super) fn handle_reply(
-        &mut self,
-        serial: u64,
-        reply: RegisterReply,
-        out: &mut Outbox<Self>,
-    ) {
-        if let Some(open) = self.open.remove(&serial) {
-            out.reply(open.request, reply);
         }
     }
 }

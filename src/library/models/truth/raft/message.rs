@@ -1,6 +1,6 @@
 //! The messages of Raft.
 
-use super::log::{ClientCommand, Entry};
+use super::log::{ClientCommand, CommandId, Entry};
 use super::store::Snapshot;
 use pillars_tools::consistency::RegisterReply;
 use pillars_tools::encoded;
@@ -35,10 +35,10 @@ pub enum RaftMessage {
     Conflict { term: u64, sent: f64, previous_index: u64, other_term: Option<u64>, index: u64 },
     /// A snapshot, for a follower that is missing entries which the leader has deleted.
     InstallSnapshot { term: u64, sent: f64, snapshot: Arc<Snapshot> },
-    /// A client's command, forwarded to the leader.
-    Forward(ClientCommand),
-    /// The reply to a client's command, identified by its session and serial number.
-    Reply { session: u64, serial: u64, reply: RegisterReply },
+    /// Clients' commands, forwarded to the leader: a new one, or all that are repeated.
+    Forward(Vec<ClientCommand>),
+    /// The replies to the commands of one node's clients.
+    Reply(Vec<(CommandId, RegisterReply)>),
 }
 
 encoded! {
@@ -47,8 +47,8 @@ encoded! {
         Append { term, sent, previous_index, previous_term, entries, commit },
         Appended { term, sent, matched },
         Conflict { term, sent, previous_index, other_term, index },
-        InstallSnapshot { term, sent, snapshot }, Forward(ClientCommand),
-        Reply { session, serial, reply }
+        InstallSnapshot { term, sent, snapshot }, Forward(Vec<ClientCommand>),
+        Reply(Vec<(CommandId, RegisterReply)>)
     }
 }
 
@@ -75,8 +75,14 @@ impl fmt::Debug for RaftMessage {
                 write!(f, "not at {previous_index}, term {term}")
             }
             Self::InstallSnapshot { snapshot, .. } => write!(f, "snapshot of {}", snapshot.index),
-            Self::Forward(command) => write!(f, "ask: {}", command.call),
-            Self::Reply { reply, .. } => write!(f, "reply: {reply}"),
+            Self::Forward(commands) => match &commands[..] {
+                [command] => write!(f, "ask: {}", command.call),
+                _ => write!(f, "ask: {} commands", commands.len()),
+            },
+            Self::Reply(replies) => match &replies[..] {
+                [(_, reply)] => write!(f, "reply: {reply}"),
+                _ => write!(f, "reply to {} commands", replies.len()),
+            },
         }
     }
 }

@@ -24,9 +24,13 @@ use std::sync::Arc;
 /// and an entry that a majority has stored is committed and executed.
 ///
 /// By default the election timeout is 150 to 300 ms, heartbeats are sent every 50 ms, reads go
-/// through the log, all nodes are members, and the log is never compacted. A node that is not the
-/// leader forwards its clients' commands, and repeats this every 50 ms until they are answered;
-/// each command is executed once. A leader that hears from no majority steps down.
+/// through the log, all nodes are members, and the log is never compacted. A leader that hears from
+/// no majority steps down.
+///
+/// A node that is not the leader forwards its clients' commands. It repeats a command that has no
+/// response after one heartbeat, and then backs off: it waits for a quarter of the command's age, up to
+/// 16 heartbeats. It gives up when the client does. Commands that are repeated together share one
+/// message, and each is executed once.
 ///
 /// ```
 /// # use pillars_tools::cluster::Scenario;
@@ -272,12 +276,8 @@ impl Replica for Raft {
                     );
                 }
             }
-            M::Forward(command) => self.handle_command(command, out),
-            M::Reply { session, serial, reply } => {
-                if session == self.session {
-                    self.handle_reply(serial, reply, out);
-                }
-            }
+            M::Forward(commands) => self.handle_commands(from, commands, out),
+            M::Reply(replies) => self.handle_replies(replies, out),
         }
     }
 

@@ -107,8 +107,13 @@ impl Raft {
     }
 
     /// Appends a command to the leader's log.
-    pub(super) fn append_command(&mut self, command: Command, out: &mut Outbox<Self>) {
+    fn append_command(&mut self, command: Command, out: &mut Outbox<Self>) {
         self.log.push(Entry { term: self.term, command });
+        self.replicate(out);
+    }
+
+    /// Sends the leader's new entries to the nodes whose logs are known to match.
+    pub(super) fn replicate(&mut self, out: &mut Outbox<Self>) {
         for to in self.others().iter() {
             if !self.peers[to].is_probed {
                 self.send_append_entries(to, out);
@@ -292,7 +297,7 @@ impl Raft {
             if let Command::Client(command) = command {
                 self.under_way.remove(&command.id);
                 if let Some(reply) = reply {
-                    self.send_reply(command.id, reply, out);
+                    self.send_replies(command.id.node, vec![(command.id, reply)], out);
                 }
             }
         }

@@ -6,12 +6,13 @@ mod timers;
 use super::arrivals::Coming;
 use super::discipline::{Chosen, Crowd, Customer, Discipline, Ranked, Stack, Waiting};
 use super::queue::Queue;
-use super::run::{BATCH, Order, Outcome, Run, Visit};
+use super::run::{BATCH, Order, Outcome, Run, Visit, earliest, instant};
 use super::services::Services;
 use super::sharing;
 use super::tally::Tally;
 use pillars_core::recording::{Change, Job, Witness};
 use pillars_core::sim::clocks::Clocks;
+use pillars_core::sim::time::{Now, SimTime, simple_part};
 use pillars_core::sim::{Calendar, Rng};
 use std::collections::VecDeque;
 
@@ -110,14 +111,12 @@ struct Engine<'a, W, F, T> {
     /// The customers that will retry, and the free places in this list.
     away: Vec<Customer>,
     home: Vec<u32>,
-    now: f64,
+    now: Now,
     number: u64,
     waits: usize,
     present: usize,
     busy: usize,
     gone: usize,
-    /// The relative tolerance below which a wait counts as zero.
-    rounding: f64,
     streams: Streams,
     tally: Tally,
 }
@@ -150,13 +149,12 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
             timers: Calendar::new(),
             away: vec![],
             home: vec![],
-            now: 0.0,
+            now: queue.start(),
             number: 0,
             waits: 0,
             present: 0,
             busy: 0,
             gone: 0,
-            rounding: queue.rounding(),
             streams: Streams {
                 discipline: order.stream("discipline"),
                 patience: order.stream("patience"),
@@ -166,13 +164,13 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
             },
             tally: Tally::of(queue.classes.len()),
         };
-        for &(time, servers) in engine.witness.shifts() {
-            engine.timers.schedule_at(time, Timer::Shift(servers as u32));
+        for (time, servers) in engine.witness.shifts().to_vec() {
+            engine.set_timer(time, Timer::Shift(servers as u32));
         }
         if let Some((up, _)) = &queue.breakdowns {
             for server in 0..servers {
                 let time = up.sample(&mut engine.streams.breakdowns);
-                engine.timers.schedule_at(time, Timer::Breaks(server));
+                engine.set_timer(time, Timer::Breaks(server));
             }
         }
         engine
@@ -180,7 +178,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
 
     fn run(mut self) -> Run {
         let all = self.order.warmup + self.order.counted;
-        let mut arrival = self.witness.gap(0.0, self.coming.next());
+        let mut arrival = SimTime::at(self.witness.gap(0.0, self.coming.next()));
         let mut batch = 0;
         if self.order.warmup == 0 {
             self.tally.open();
@@ -191,23 +189,28 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
                 pillars_core::interrupt::tick();
                 batch = 0;
             }
-            let departure = self.departures.first();
-            let timer = self.timers.upcoming().unwrap_or(f64::INFINITY);
-            // At the same time, departures come first.
-            if departure <= arrival && departure <= timer && departure < f64::INFINITY {
-                self.advance(departure);
-                self.departs(self.departures.which() as u32);
-            } else if timer <= arrival {
+            let (departure, timer) = (self.departures.first(), self.timers.first());
+            let others = earliest(timer, arrival.exact());
+            let horizon = self.now.horizon_of(earliest(departure, others));
+            if horizon == f64::INFINITY {
+                break;
+            }
+
+            // At the same instant, departures come first and arrivals last.
+            if departure <= self.now.horizon_of(others) {
+                let (server, time) = self.departures.due(horizon);
+                self.advance(instant(time, arrival, horizon));
+                self.departs(server as u32);
+            } else if timer <= horizon {
+                self.advance(instant(self.timers.first_time(), arrival, horizon));
                 let Some(event) = self.timers.next() else { break };
-                self.advance(timer);
+                self.timers.moves_to(self.now.time);
                 self.expires(event);
-            } else if arrival < f64::INFINITY {
+            } else {
                 self.advance(arrival);
                 let customer = self.newcomer();
                 self.enters(customer);
-                arrival = self.now + self.witness.gap(self.now, self.coming.next());
-            } else {
-                break;
+                arrival = arrival.after(self.witness.gap(self.now.clock(), self.coming.next()));
             }
         }
         let inside =
@@ -216,14 +219,24 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
     }
 
     #[inline(always)]
-    fn advance(&mut self, to: f64) {
-        self.now = to;
-        self.tally.advance(to, self.waits as f64, self.present as f64, self.busy as f64);
+    fn advance(&mut self, to: SimTime) {
+        self.now.advance(to);
+        self.tally.advance(
+            self.now.clock(),
+            self.waits as f64,
+            self.present as f64,
+            self.busy as f64,
+        );
     }
 
     #[inline(always)]
     fn tell(&mut self, site: usize, customer: Customer, change: Change) {
-        self.witness.sees(self.now, site, Job::new(customer.number, customer.class), change);
+        self.witness.sees(
+            self.now.clock(),
+            site,
+            Job::new(customer.number, customer.class),
+            change,
+        );
     }
 
     /// Tells what happens to the customer at a place in the list.
@@ -236,13 +249,13 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
 
     fn newcomer(&mut self) -> Customer {
         let (class, service) = self.services.next();
-        self.witness.arrives(self.now, Some(service));
+        self.witness.arrives(self.now.clock(), Some(service));
         let number = self.number;
         self.number += 1;
         Customer {
             number,
             class,
-            arrival: self.now,
+            arrival: self.now.clock(),
             service,
             left: service,
             retries: 0,
@@ -255,7 +268,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
         let is_full = self.queue.capacity.is_some_and(|capacity| self.present >= capacity);
         if is_full || self.balks() {
             self.tell(QUEUE, customer, Change::IsRejected);
-            return self.turned_away(customer, Outcome::Lost, self.now);
+            return self.turned_away(customer, Outcome::Lost, self.now.clock());
         }
         self.tell(QUEUE, customer, Change::Joins);
         let place = self.place(customer);
@@ -272,9 +285,9 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
         self.waits += 1;
         self.waiting.push(place, &customer);
         if let Some(patience) = &self.queue.patience {
-            let time = self.now + patience.sample(&mut self.streams.patience);
+            let time = patience.sample(&mut self.streams.patience);
             let version = self.places[place as usize].version;
-            self.timers.schedule_at(time, Timer::LosesPatience { place, version });
+            self.set_timer(time, Timer::LosesPatience { place, version });
         }
     }
 
@@ -290,7 +303,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
     /// Finds a place in the list for a new customer.
     #[inline]
     fn place(&mut self, customer: Customer) -> u32 {
-        let now = self.now;
+        let now = self.now.clock();
         if let Some(place) = self.free.pop() {
             let at = &mut self.places[place as usize];
             (at.customer, at.state, at.entered) = (customer, State::Waits, now);
@@ -308,10 +321,10 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
         let at = &mut self.places[place as usize];
         at.state = State::Served;
         at.version = at.version.wrapping_add(1);
-        at.since = self.now;
+        at.since = self.now.clock();
         self.servers[server as usize].job = Some(place);
         self.busy += 1;
-        self.departures.set(server as usize, self.now + at.customer.left);
+        self.departures.set(server as usize, self.now.after(at.customer.left));
         let work = Some(at.customer.left);
         self.tell_of(place, Change::Starts { server: Some(server), work });
     }
@@ -322,13 +335,12 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
         let discipline = &self.queue.discipline;
         if matches!(discipline, Discipline::Srpt) {
             // The customer that would finish last has the most work left.
-            let (done, server) = self.departures.last()?;
-            return (done - self.now > newcomer.left).then_some(server as u32);
+            return self.departures.last_after(self.now.after(newcomer.left)).map(|it| it as u32);
         }
         let served = self.servers.iter().enumerate().filter(|(_, server)| !server.is_down);
         let keys = served.filter_map(|(number, server)| {
             let place = &self.places[server.job? as usize];
-            let left = place.customer.left - (self.now - place.since);
+            let left = self.left_at(number as u32, &place.customer);
             let customer = Customer { left, ..place.customer };
             Some((discipline.key(&customer), place.customer.number, number as u32))
         });
@@ -339,10 +351,16 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
     /// The customer in service at this server waits again.
     fn interrupted(&mut self, server: u32) {
         let Some(place) = self.servers[server as usize].job.take() else { return };
-        let at = &mut self.places[place as usize];
-        at.customer.left -= self.now - at.since;
+        let left = self.left_at(server, &self.places[place as usize].customer);
+        self.places[place as usize].customer.left = left;
         self.busy -= 1;
         self.waits_again(place);
+    }
+
+    /// The work that is left of a server's present service, which is that of this customer.
+    fn left_at(&self, server: u32, customer: &Customer) -> f64 {
+        let left = self.departures.time(server as usize).since(self.now.time);
+        simple_part(left, customer.service, self.now.rounding()).unwrap_or(left)
     }
 
     /// Puts a customer with remaining work back into the queue.
@@ -368,10 +386,11 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
         // avoids rounding errors late in a run.
         let wait = match customer.left == customer.service {
             true => since - entered,
-            false => self.now - entered - customer.service,
+            false => self.now.clock() - entered - customer.service,
         };
-        let wait = if wait > self.rounding * self.now { wait } else { 0.0 };
-        self.ends(&customer, wait, Outcome::Served, self.now);
+        // An interruption may have taken no time.
+        let wait = if wait > self.now.rounding() { wait } else { 0.0 };
+        self.ends(&customer, wait, Outcome::Served, self.now.clock());
         self.takes_next(server);
     }
 
@@ -379,7 +398,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
     #[inline]
     fn takes_next(&mut self, server: u32) {
         if T::IS_PRESENT && server >= self.on_duty {
-            return self.departures.set(server as usize, f64::INFINITY);
+            return self.departures.set(server as usize, SimTime::NEVER);
         }
         while let Some(place) = self.waiting.pop(&mut self.streams.discipline) {
             if self.places[place as usize].state == State::Gone {
@@ -390,7 +409,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
             self.waits -= 1;
             return self.begins(place, server);
         }
-        self.departures.set(server as usize, f64::INFINITY);
+        self.departures.set(server as usize, SimTime::NEVER);
         self.idle.push(server);
     }
 
@@ -400,7 +419,7 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
         let at = &mut self.places[place as usize];
         at.state = state;
         at.version = at.version.wrapping_add(1);
-        self.tally.stayed += self.now - at.entered;
+        self.tally.stayed += self.now.clock() - at.entered;
         self.present -= 1;
         if state == State::Free {
             self.free.push(place);
@@ -419,11 +438,11 @@ impl<'a, W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'a, W, F, T> {
                 Some(place) => *place = again,
                 None => self.away.push(again),
             }
-            self.timers.schedule_at(self.now + delay, Timer::ComesAgain(at));
+            self.set_timer(delay, Timer::ComesAgain(at));
             self.tell(AWAY, customer, Change::Joins);
             return;
         }
-        self.ends(&customer, self.now - entered, outcome, self.now);
+        self.ends(&customer, self.now.clock() - entered, outcome, self.now.clock());
     }
 
     /// A customer leaves for good.

@@ -4,8 +4,19 @@ use super::{AWAY, Engine, QUEUE, Server, State, Timer};
 use crate::discipline::Waiting;
 use crate::run::{Outcome, Visit};
 use pillars_core::recording::{Change, Job, Witness};
+use pillars_core::sim::time::{Precedence, SimTime};
 
 impl<W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'_, W, F, T> {
+    #[inline]
+    pub(super) fn set_timer(&mut self, delay: f64, timer: Timer) {
+        let precedence = match timer {
+            Timer::Breaks(_) | Timer::IsRepaired(_) | Timer::Shift(_) => Precedence::Fault,
+            Timer::LosesPatience { .. } => Precedence::Limit,
+            Timer::ComesAgain(_) => Precedence::Retry,
+        };
+        self.timers.insert(self.now.after(delay), precedence, timer);
+    }
+
     pub(super) fn expires(&mut self, event: Timer) {
         match event {
             Timer::LosesPatience { place, version } => {
@@ -36,23 +47,28 @@ impl<W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'_, W, F, T> {
                 }
             }
             Timer::Breaks(server) => {
-                self.witness.sees(self.now, QUEUE, Job::default(), Change::Breaks(server));
+                self.witness.sees(self.now.clock(), QUEUE, Job::default(), Change::Breaks(server));
                 self.servers[server as usize].is_down = true;
                 self.idle.retain(|other| *other != server);
                 if let Some(place) = self.servers[server as usize].job {
                     // The customer stays there until the server is repaired.
-                    let at = &mut self.places[place as usize];
-                    at.customer.left -= self.now - at.since;
-                    self.departures.set(server as usize, f64::INFINITY);
+                    let left = self.left_at(server, &self.places[place as usize].customer);
+                    self.places[place as usize].customer.left = left;
+                    self.departures.set(server as usize, SimTime::NEVER);
                     self.busy -= 1;
                 }
                 if let Some((_, repair)) = &self.queue.breakdowns {
-                    let time = self.now + repair.sample(&mut self.streams.breakdowns);
-                    self.timers.schedule_at(time, Timer::IsRepaired(server));
+                    let time = repair.sample(&mut self.streams.breakdowns);
+                    self.set_timer(time, Timer::IsRepaired(server));
                 }
             }
             Timer::IsRepaired(server) => {
-                self.witness.sees(self.now, QUEUE, Job::default(), Change::IsRepaired(server));
+                self.witness.sees(
+                    self.now.clock(),
+                    QUEUE,
+                    Job::default(),
+                    Change::IsRepaired(server),
+                );
                 self.servers[server as usize].is_down = false;
                 match self.servers[server as usize].job.take() {
                     // Customers that arrived in the meantime may have precedence.
@@ -64,8 +80,8 @@ impl<W: Waiting, F: FnMut(&Visit), T: Witness> Engine<'_, W, F, T> {
                     None => self.takes_next(server),
                 }
                 if let Some((up, _)) = &self.queue.breakdowns {
-                    let time = self.now + up.sample(&mut self.streams.breakdowns);
-                    self.timers.schedule_at(time, Timer::Breaks(server));
+                    let time = up.sample(&mut self.streams.breakdowns);
+                    self.set_timer(time, Timer::Breaks(server));
                 }
             }
         }

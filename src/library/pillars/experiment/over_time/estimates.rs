@@ -135,9 +135,9 @@ impl OverTime {
         const TAIL: f64 = 0.95;
         let answered = self.answered();
         let demand = answered.demand();
-        let all = Weighted::pooled(&[&traffic::latencies(&demand.concat())]);
-        let count = demand.iter().map(Vec::len).sum::<usize>() as f64;
-        let latency = Estimate { mean: all(TAIL * count), half_width: 0.0, n: demand.len() };
+        let all = traffic::latencies(&demand.concat());
+        let mean = Weighted::pooled(&[&all])(TAIL * all.count());
+        let latency = Estimate { mean, half_width: 0.0, n: demand.len() };
         self.check_latencies(&demand, &latency, TAIL);
     }
 

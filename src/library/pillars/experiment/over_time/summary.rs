@@ -94,6 +94,7 @@ impl OverTime {
             {
                 all[index(attempt.sent)].attempts += 1;
             }
+            let weight = (!self.counts_only_sent()).then(|| run.weights());
             for request in self.requests(run) {
                 let at = index(self.time_of(request));
                 all[at].requests += 1;
@@ -103,7 +104,8 @@ impl OverTime {
                     Some(Fate::Refused) => all[at].refused += 1,
                     Some(Fate::Unanswered) | None => all[at].unanswered += 1,
                 }
-                latencies[at].push((request.latency().unwrap_or(f64::INFINITY), 1.0));
+                let count = weight.as_ref().map_or(1.0, |weight| weight(request));
+                latencies[at].push((request.latency().unwrap_or(f64::INFINITY), count));
                 responses[at].extend(request.latency());
             }
             for unsent in if self.counts_only_sent() { vec![] } else { run.unsent() } {

@@ -64,7 +64,7 @@ pub(super) fn try_calls(
     Ok(successes)
 }
 
-fn request(world: &World, node: usize, call: Value) -> Step {
+pub(super) fn request(world: &World, node: usize, call: Value) -> Step {
     let (client, request) = world.ledger.next_at(node, world.design.roles.serving());
     Step::new(node, Action::Request { client, request, call })
 }

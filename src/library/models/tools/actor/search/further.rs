@@ -10,6 +10,7 @@ use super::calm::try_calls;
 use super::crashing::try_each;
 use super::result::{ModelCheck, counted};
 use super::stages::Stages;
+use super::superseding::try_superseding;
 use crate::cluster::{Kinds, kind_of};
 use crate::fuzz::{FaultKind, Liveness, Successes, quoted};
 use pillars_core::sim::Rng;
@@ -46,7 +47,8 @@ impl Stages {
         let seen: usize = check.searches.iter().map(|it| it.states).sum();
         let call = |number: usize, random: &mut Rng| self.design.any_call(number, random);
         let walks = Walks { design: &self.design, call: &call, crashes: false, shortens: true };
-        if let Some(run) = walks.under_contention(0, seen / STATES_PER_STEP) {
+        let superseding = || check.progress.as_ref().and_then(|_| try_superseding(&self.design));
+        if let Some(run) = walks.under_contention(0, seen / STATES_PER_STEP).or_else(superseding) {
             (check.found, check.never, check.remarks) = (Some(run), vec![], vec![]);
         }
     }
@@ -165,6 +167,9 @@ impl ModelCheck {
 
         let offered: Vec<&String> =
             kinds.further.iter().filter(|kind| successes.has_reply(kind)).collect();
+        if !self.is_covered_by(varied) {
+            self.uncovered.extend(offered.iter().map(|kind| format!("“{kind}”")));
+        }
         let bounds = varied.complete_bounds();
         if !offered.is_empty() && bounds != self.complete_bounds() {
             self.remarks.push(format!(

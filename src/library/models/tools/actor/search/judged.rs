@@ -3,8 +3,7 @@
 use super::super::design::{Design, EVERY_CALL};
 use super::super::gaps::Gaps;
 use super::progress::Progress;
-use super::result::{counted, up_to};
-use super::stalls::Allowance;
+use super::result::{Allowance, counted, up_to};
 use crate::cluster::KEPT;
 use crate::fuzz::{Consistency, PARTIAL};
 use crate::verdict::Judgement;
@@ -51,6 +50,27 @@ impl Evidence<'_> {
 
     /// The promises of progress that were asked for, each with the reason why it is not checked, if it is not.
     fn liveness(&self) -> Vec<(&'static str, Option<String>)> {
+        let mut all = self.all_liveness();
+        all.retain(|it| !self.is_excused(it));
+        all
+    }
+
+    /// Whether a promise of progress is not checked, and need not be, because the reader has set bounds.
+    fn is_excused(&self, (name, doubt): &(&'static str, Option<String>)) -> bool {
+        self.is_bounded
+            && doubt.is_some()
+            && [NEW_CALL, Consistency::Eventual.name()].contains(name)
+    }
+
+    /// What a tick leaves unchecked although its verdict does not say "safety only", as parts of a sentence.
+    pub fn excused(&self) -> Vec<String> {
+        let liveness = self.reach().map_or_else(Vec::new, |_| self.all_liveness());
+        let excused = liveness.iter().filter(|it| self.is_excused(it));
+        let own = (self.design.monitor.is_some() && self.is_bounded).then(|| OWN.to_owned());
+        excused.map(|(name, _)| format!("the promise “{name}”")).chain(own).collect()
+    }
+
+    fn all_liveness(&self) -> Vec<(&'static str, Option<String>)> {
         let (design, Some(progress)) = (self.design, self.progress) else { return vec![] };
         let obstacle =
             progress.obstacle.as_ref().map(|why| format!("progress cannot be checked: {why}"));
@@ -73,8 +93,7 @@ impl Evidence<'_> {
                     unless(has_settled && progress.met.has_compared, UNCOMPARED),
                 )
             });
-        let implied = new_call.into_iter().chain(eventual);
-        all.extend(implied.filter(|(_, doubt)| doubt.is_none() || !self.is_bounded));
+        all.extend(new_call.into_iter().chain(eventual));
         all.extend(
             design
                 .fuzzer

@@ -6,6 +6,7 @@ mod crashing;
 mod deadlines;
 mod explore;
 mod further;
+mod headline;
 mod histories;
 mod judged;
 mod loops;
@@ -21,6 +22,7 @@ mod sites;
 mod space;
 mod stages;
 mod stalls;
+mod superseding;
 mod tables;
 mod visited;
 
@@ -28,3 +30,4 @@ pub use result::{Bounds, Coverage, ModelCheck, SearchEnd};
 pub use settings::StateSearch;
 
 pub(super) use stages::Stages;
+pub(super) use superseding::try_superseding;

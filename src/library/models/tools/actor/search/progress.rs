@@ -6,9 +6,9 @@ use super::super::world::World;
 use super::network::Network;
 use super::path::steps;
 use super::reactions::Failure;
-use super::result::{Bounds, SearchEnd};
+use super::result::{Allowance, Bounds, SearchEnd};
 use super::space::{Limits, Space};
-use super::stalls::{Allowance, Met, Stall, Stalls};
+use super::stalls::{Met, Stall, Stalls};
 use crate::fuzz::{FaultKind, Liveness};
 
 /// The default limit on states if only new requests must be answered, and if the system promises more.

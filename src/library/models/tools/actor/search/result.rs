@@ -3,12 +3,26 @@
 use super::super::gaps::EVERY_PROMISE;
 use super::super::replay::Replay;
 use crate::fuzz::listed;
-use crate::verdict::{Judgement, Sign};
+use crate::verdict::Judgement;
 use pillars_core::number::grouped;
 use std::fmt;
 
-/// The most bounds that a verdict names.
-const NAMED: usize = 3;
+/// The most requests, faults, and crashes among the faults.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct Allowance {
+    pub requests: usize,
+    pub faults: usize,
+    pub crashes: usize,
+}
+
+/// The widest search for a lack of progress that was complete.
+#[derive(Clone)]
+pub(super) struct ProgressBounds {
+    pub allowance: Allowance,
+    pub is_pruned: bool,
+    /// What the verdict says about it.
+    pub sentences: String,
+}
 
 /// The most requests, crashes and timeouts in a run of a search.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -147,9 +161,13 @@ impl fmt::Display for Coverage {
 /// run that was found, if one was.
 ///
 /// A tick means that no guarantee is violated within the bounds that the verdict's first sentence names.
-/// With a single request, a guarantee such as agreement cannot fail. If the complete searches leave out
-/// conflicts between requests, that sentence therefore says that these conflicts "were only sampled". To
-/// search them completely, set the bounds yourself, as in `.search().requests(2).timeouts(1)`.
+/// Safety is cheaper to check than progress, so the next two sentences give the bounds that each of them
+/// has reached alone. That the nodes agree in the end, and that they keep their updates, counts as
+/// progress. A *fault* is a crash, a message that is lost or repeated, or a timer that fires early.
+///
+/// With a single request, a guarantee such as agreement cannot fail. If the complete searches for safety
+/// leave out conflicts between requests, the verdict therefore says that these conflicts "were only
+/// sampled". To search them completely, set the bounds yourself, as in `.search().requests(2).timeouts(1)`.
 ///
 /// A tick says "safety only" if progress was not checked. That happens if the system guarantees no
 /// progress, if the search was `safety_only()`, or if it had bounds of your own and could not check that
@@ -157,7 +175,7 @@ impl fmt::Display for Coverage {
 ///
 /// The search for a lack of progress is often too large to include crashes. The checker then tries one
 /// crash at each of the first steps of a run, and the verdict counts these runs. It does not do so after
-/// `prune`, from a replay, or for a `Replica`; the verdict then says "without a crash".
+/// `prune`, from a replay, or for a `Replica`. The bounds of the first sentence have no crash in either case.
 #[derive(Clone)]
 pub struct ModelCheck {
     pub(super) searches: Vec<Coverage>,
@@ -167,8 +185,10 @@ pub struct ModelCheck {
     pub(super) never: Vec<String>,
     /// What has become of each promise, if no run was found and the searches were finished.
     pub(super) promises: Judgement,
-    /// The bounds within which progress was checked, in words, if it was.
-    pub(super) progress: Option<String>,
+    /// The bounds within which progress was checked, if it was.
+    pub(super) progress: Option<ProgressBounds>,
+    /// The promises and the kinds of call for which the bounds of the first sentence do not hold.
+    pub(super) uncovered: Vec<String>,
     pub(super) has_progress_with_crash: bool,
     /// Sentences that end the verdict.
     pub(super) remarks: Vec<String>,
@@ -237,7 +257,7 @@ impl ModelCheck {
         self.promises.doubt().filter(|_| self.found.is_none())
     }
 
-    fn is_flooded(&self) -> bool {
+    pub(super) fn is_flooded(&self) -> bool {
         self.searches.iter().any(|it| it.end == SearchEnd::Flood)
     }
 
@@ -271,122 +291,6 @@ impl ModelCheck {
     /// The result in a few sentences.
     pub fn verdict(&self) -> String {
         [&[self.headline()], &self.remarks[..]].concat().join(" ")
-    }
-
-    fn headline(&self) -> String {
-        match (&self.found, &self.goal) {
-            (Some(found), Some(goal)) if found.holds() => {
-                format!("The goal “{goal}” is reached after {} steps.", found.steps().len())
-            }
-            (Some(found), _) => found.verdict(),
-            (None, _) if self.is_flooded() => {
-                "The search has stopped, because the nodes flood the network: they answer each other \
-                 with new messages without end, and no node changes."
-                    .to_owned()
-            }
-            (None, Some(goal)) => {
-                format!(
-                    "No state that was searched reaches the goal “{goal}”, and none breaks a promise."
-                )
-            }
-            (None, None) if self.is_finished() => self.finished(),
-            (None, None) => {
-                "The search has not finished. No promise is broken in the states that it \
-                             has seen; lower the bounds, prune, or raise the limit."
-                    .to_owned()
-            }
-        }
-    }
-
-    /// The verdict on searches that have finished, and have found no run.
-    fn finished(&self) -> String {
-        let unchecked = self.promises.promises().iter().find(|it| it.sign == Sign::Unchecked);
-        let (bounds, progress) = (self.complete_bounds(), self.progress.as_deref());
-        let conflicts = self.conflicts().map_or_else(String::new, |it| format!(", but {it}"));
-        match unchecked {
-            Some(it) if it.promise == EVERY_PROMISE || self.never.contains(&it.why) => {
-                format!("The search proves nothing, because {}.", it.why)
-            }
-            Some(it) => format!(
-                "The promise “{}” is not checked, because {}. No promise of safety is broken {bounds}{conflicts}.",
-                it.promise, it.why
-            ),
-            None if progress.is_none() => {
-                format!("Safety only. No promise is broken {bounds}{conflicts}.")
-            }
-            None if self.lacks_crashes() => format!(
-                "No promise is broken in the runs without a crash that were searched{conflicts}. \
-                 Safety alone is checked {bounds}. {}",
-                progress.unwrap_or_default().trim_end()
-            ),
-            None => format!(
-                "No promise is broken {bounds}{conflicts}. {}",
-                progress.unwrap_or_default().trim_end()
-            ),
-        }
-    }
-
-    /// A clause that warns if the bounds in the verdict leave out conflicts between requests. With a single request,
-    /// a promise such as agreement cannot fail, however many states are searched.
-    fn conflicts(&self) -> Option<String> {
-        const SAMPLED: &str = "conflicts between requests were only sampled";
-        if !self.has_clients {
-            return None;
-        }
-
-        let has_conflicts = |it: &&Coverage| it.bounds.requests >= 2;
-        let tried: Vec<&Coverage> = self.searches.iter().filter(has_conflicts).collect();
-        let complete = self.complete_searches();
-        let Some(at) = complete.iter().position(has_conflicts) else {
-            return match tried.is_empty() {
-                false => Some(SAMPLED.to_owned()),
-                true if self.has_rising_bounds => {
-                    Some("no search has reached conflicts between requests".to_owned())
-                }
-                // The reader has asked for a single request.
-                true => None,
-            };
-        };
-        if at >= NAMED {
-            return Some(format!("{SAMPLED}, except with {}", self.in_words(complete[at])));
-        }
-
-        // Many conflicts begin only when a request is tried again.
-        let timed: Vec<_> = tried.iter().filter(|it| it.bounds.timeouts > 0).collect();
-        let is_sampled = !timed.is_empty() && !timed.iter().any(|it| it.is_complete());
-        is_sampled.then(|| format!("{SAMPLED} in runs with timeouts"))
-    }
-
-    /// The widest bounds that were searched completely, as the end of a clause.
-    pub(super) fn complete_bounds(&self) -> String {
-        let widest = self.complete_searches().into_iter().take(NAMED);
-        let named: Vec<String> = widest.map(|it| self.in_words(it)).collect();
-        match named.is_empty() {
-            true => "in a coarse search".to_owned(),
-            false => format!("in any run with {}", named.join(", or with ")),
-        }
-    }
-
-    /// The complete searches, from the widest bounds to the narrowest.
-    fn complete_searches(&self) -> Vec<&Coverage> {
-        let mut all: Vec<&Coverage> = self.searches.iter().filter(|it| it.is_complete()).collect();
-        let volume = |it: Bounds| {
-            [it.requests, it.crashes, it.timeouts].map(|it| it as f64 + 1.0).iter().product::<f64>()
-        };
-        all.sort_by(|a, b| volume(b.bounds).total_cmp(&volume(a.bounds)));
-        all
-    }
-
-    /// The bounds of a complete search, with what else has limited it.
-    fn in_words(&self, search: &Coverage) -> String {
-        let Bounds { requests, crashes, timeouts } = search.bounds;
-        let all = [(requests, "request"), (crashes, "crash"), (timeouts, "timeout")];
-        let bounds = up_to(&all[usize::from(!self.has_clients)..]);
-        match (search.end, search.pruned) {
-            (SearchEnd::Depth, _) => format!("{bounds} in up to {} steps", search.depth),
-            (_, 0) => bounds,
-            _ => format!("{bounds} outside the pruned states"),
-        }
     }
 }
 

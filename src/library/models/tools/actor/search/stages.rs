@@ -13,7 +13,7 @@ use super::network::Network;
 use super::path::steps;
 use super::progress::{Progress, Searches};
 use super::reactions::{Failure, READS_CLOCK};
-use super::result::{Bounds, Coverage, ModelCheck, SearchEnd};
+use super::result::{Bounds, Coverage, ModelCheck, ProgressBounds, SearchEnd};
 use super::rising::{Next, Rising};
 use super::space::{Limits, Space};
 use crate::cluster::Seen;
@@ -163,7 +163,17 @@ impl Stages {
             is_coarse: self.is_coarse,
             has_clients: design.object.has_clients(),
             promises: evidence.judgement(&gaps),
-            progress: evidence.reach().map(|it| format!("{it}. {}", chance.unwrap_or_default())),
+            progress: evidence.reach().zip(reached).map(|(reach, (allowance, _, pruned))| {
+                ProgressBounds {
+                    allowance,
+                    is_pruned: pruned > 0,
+                    sentences: format!(
+                        "{reach}.{}",
+                        chance.map_or_else(String::new, |it| format!(" {it}"))
+                    ),
+                }
+            }),
+            uncovered: evidence.excused(),
             never: if found.is_none() { gaps.never } else { vec![] },
             found,
             goal: self.goal.as_ref().map(|goal| goal.name.clone()),

@@ -7,7 +7,7 @@
 use super::super::step::{Action, Ending};
 use super::super::world::World;
 use super::reactions::Reaction;
-use super::result::SearchEnd;
+use super::result::{Allowance, SearchEnd};
 use super::sites::{Kind, Move};
 use super::space::{Choice, Limits, Look, Space};
 use super::tables::Slices;
@@ -15,14 +15,6 @@ use super::visited::Visited;
 use crate::fuzz::{Consistency, Liveness};
 use crate::model_check::cycles::{Edge, Edges, Graph};
 use std::collections::BTreeSet;
-
-/// The most requests, faults, and crashes among the faults.
-#[derive(Clone, Copy, PartialEq)]
-pub(super) struct Allowance {
-    pub requests: usize,
-    pub faults: usize,
-    pub crashes: usize,
-}
 
 /// What follows the sites in a state.
 #[derive(Clone, Copy)]
@@ -257,8 +249,12 @@ impl<'s, 'a> Stalls<'s, 'a> {
             return None;
         }
         let ledger = &space.histories.all[rest.history as usize].ledger;
+        // A state does not remember when its nodes have crashed.
+        let crashes = (self.allowance.crashes == 0).then_some(&[][..]);
         match space.sites.reactions.stimuli[rest.read as usize - 1].action {
-            Action::Request { request, .. } => space.design.object.misses_update(ledger, request),
+            Action::Request { request, .. } => {
+                space.design.object.misses_update(ledger, request, crashes)
+            }
             _ => None,
         }
     }

@@ -43,6 +43,10 @@ impl Run<'_> {
         let (now, mut has_answered) = (self.machine.now(), false);
         for at in 0..self.turn.replies.len() {
             let client = self.waiting_for(self.turn.replies[at]);
+            // The final reads are few, and their measures need them whole.
+            if client.is_some() && self.scenario.packs_reads && self.settled.is_none() {
+                self.nodes.clients().packs(self.turn.replies[at], self.turn.node);
+            }
             self.nodes.clients().returns(client, now);
             if let Some(client) = client {
                 has_answered = true;
@@ -90,7 +94,7 @@ impl Run<'_> {
         self.machine.ask_after(delay, client);
     }
 
-    /// Ends a request that has failed for good.
+    /// Ends a request that has failed for good, or for which the system lists no call.
     pub(super) fn abandon_request(&mut self, client: usize) {
         let (scenario, state) = (self.scenario, &mut self.clients[client]);
         let is_instant = scenario.demand.has_no_think && state.began == self.machine.now();
@@ -128,7 +132,7 @@ impl Run<'_> {
         } else if is_final {
             self.nodes.clients().invoke_final(client, state.finals, now);
             state.finals += 1;
-        } else if now >= scenario.until {
+        } else if self.machine.has_reached(scenario.until) {
             return;
         } else {
             let has_call = self.nodes.clients().invoke(
@@ -140,7 +144,7 @@ impl Run<'_> {
             );
             self.made += 1;
             if !has_call {
-                return self.goes_on(client);
+                return self.abandon_request(client);
             }
             if let Some(budget) = &mut self.retry_budget {
                 budget.deposit();

@@ -103,7 +103,7 @@ impl Ended {
             logs,
             watched,
             recording,
-            course: Unprinted(self.course),
+            course: Unprinted(Course { packed_reads: calls.packer.packed, ..self.course }),
         };
         (outcome, self.drawn, self.taken)
     }
@@ -228,6 +228,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
             disks: run.disks,
             supply: scenario.supply.clone(),
             frames: run.frames,
+            packed_reads: Default::default(),
         },
         logs,
         drawn,
@@ -262,7 +263,7 @@ impl Run<'_> {
             if batch % BATCH == 0 {
                 pillars_core::interrupt::tick();
             }
-            if self.machine.now() >= watched_from && self.snapshot.is_none() {
+            if self.machine.has_reached(watched_from) && self.snapshot.is_none() {
                 self.take_snapshot();
             }
             self.draws();

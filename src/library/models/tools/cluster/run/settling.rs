@@ -4,7 +4,7 @@
 //! period, and if no earlier message or timer is still pending at its end. Heartbeats and gossip that bring no news
 //! therefore do not count, but slow messages and long timers do, because nobody has seen their effect yet.
 
-use super::super::machine::Event;
+use super::super::event::Event;
 use super::Run;
 
 /// The state of a run at the start of the period in which its nodes are watched.

@@ -7,8 +7,8 @@ use super::super::scenario::Scenario;
 use super::Run;
 use super::asking::Client;
 use pillars_core::arrivals::Coming;
-
 use pillars_core::sim::Rng;
+use pillars_core::sim::time::horizon;
 
 pub(super) struct Visitors<'a> {
     coming: Coming<'a>,
@@ -27,9 +27,11 @@ impl<'a> Visitors<'a> {
 
 impl Run<'_> {
     pub(super) fn expects_visitor(&mut self) {
-        let (Some(visitors), now) = (&mut self.visitors, self.machine.now()) else { return };
-        let delay = self.scenario.demand.tempo.delay(now, visitors.coming.next());
-        if now + delay < self.scenario.until {
+        let (Some(visitors), now) = (&mut self.visitors, self.machine.calendar.present()) else {
+            return;
+        };
+        let delay = self.scenario.demand.tempo.delay(now.time.exact(), visitors.coming.next());
+        if horizon(now.after(delay).exact()) < self.scenario.until {
             self.machine.visit_after(delay);
         }
     }

@@ -1,7 +1,7 @@
 //! A read of a counter returns the sum of some of the additions.
 
 use super::sums::Sums;
-use super::{EventualChecks, ReadValidity, Retention, was_refused, wrong_kind};
+use super::{Crashes, EventualChecks, ReadValidity, Retention, was_refused, wrong_kind};
 use crate::consistency::{CounterCall, CounterReply, History, Operation};
 
 type CounterHistory = History<CounterCall, CounterReply>;
@@ -97,7 +97,7 @@ impl FinalSums {
     }
 }
 
-fn retention(history: &CounterHistory, settled: f64) -> Retention {
+fn retention(history: &CounterHistory, settled: f64, _: Crashes) -> Retention {
     let FinalSums { acknowledged, unanswered, volume } = FinalSums::of(history, settled);
     if volume == 0 {
         return Retention::NoUpdates;

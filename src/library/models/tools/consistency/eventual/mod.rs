@@ -6,6 +6,7 @@ mod own_objects;
 mod registers;
 mod sets;
 mod sums;
+mod superseded;
 
 pub(crate) use counters::{COUNTER, FinalSums};
 pub(crate) use registers::{KEY_VALUE, MULTI_VALUE, REGISTER};
@@ -13,7 +14,7 @@ pub(crate) use sets::{SET, required_members};
 
 use super::history::{EventKind, History, Operation};
 use super::specification::Specification;
-use super::validity::{EventualChecks, ReadValidity, Retention};
+use super::validity::{Crashes, EventualChecks, ReadValidity, Retention};
 
 impl<Call, Reply> History<Call, Reply> {
     /// Checks that no read returns an invented value, as eventual consistency requires; see
@@ -51,6 +52,16 @@ impl<Call, Reply> History<Call, Reply> {
     /// after the final reads, perhaps in the same instant, and the reads owe nothing to those.
     fn before_final_reads(&self, settled: f64) -> impl Iterator<Item = &Operation<Call, Reply>> {
         self.operations().iter().filter(move |it| it.invoked < settled && !it.has_failed())
+    }
+
+    /// The calls of those operations, and the replies that had come by the time `settled`, in their order.
+    fn events_before_final_reads(
+        &self,
+        settled: f64,
+    ) -> impl Iterator<Item = (usize, &Operation<Call, Reply>, Option<&Reply>)> {
+        self.calls_and_replies().filter(move |(_, it, reply)| {
+            it.invoked < settled && (reply.is_none() || it.is_acknowledged_by(settled))
+        })
     }
 
     /// The replies to the operations that began at the time `settled` or later, each with its index and its call.

@@ -1,6 +1,7 @@
 //! A read of a register returns nil, or a value that a client has written to its key.
 
-use super::{EventualChecks, ReadValidity, Retention, misses, was_refused, wrong_kind};
+use super::superseded::Superseded;
+use super::{Crashes, EventualChecks, ReadValidity, Retention, misses, was_refused, wrong_kind};
 use crate::consistency::{
     History, KeyValueCall, MultiValueReply, Operation, RegisterAccess, RegisterCall, RegisterReply,
 };
@@ -16,6 +17,9 @@ const fn checks<C: RegisterAccess, R: Observation>() -> EventualChecks<C, R> {
 
 /// A reply that shows what a register held.
 trait Observation {
+    /// Whether the register keeps concurrent values side by side, and so must know which of them a write replaces.
+    const HAS_SIBLINGS: bool = false;
+
     /// The values that the call has found in the register, or `None` if this is no reply to such a call.
     fn found(&self, call: RegisterCall) -> Option<Vec<i64>>;
 
@@ -40,6 +44,8 @@ impl Observation for RegisterReply {
 }
 
 impl Observation for MultiValueReply {
+    const HAS_SIBLINGS: bool = true;
+
     fn found(&self, call: RegisterCall) -> Option<Vec<i64>> {
         match (call, self) {
             (RegisterCall::Read, Self::Values(values)) => Some(values.iter().copied().collect()),
@@ -127,9 +133,11 @@ fn validity<C: RegisterAccess, R: Observation>(history: &History<C, R>) -> ReadV
 }
 
 /// A final read must return the value of an update that had not ended when the last acknowledged update of its key began.
+/// In a multi-value store, it must not return a value that a client has seen and overwritten.
 fn retention<C: RegisterAccess, R: Observation>(
     history: &History<C, R>,
     settled: f64,
+    crashes: Crashes,
 ) -> Retention {
     let mut possible = Possible::default();
     history.before_final_reads(settled).for_each(|it| possible.note(it));
@@ -152,14 +160,56 @@ fn retention<C: RegisterAccess, R: Observation>(
         latest_ends.entry((key, value)).and_modify(|it| *it = it.max(end)).or_insert(end);
     }
 
+    let overwritten = overwritten(history, settled, crashes);
     for (read, call, reply) in history.final_replies(settled) {
         let (key, RegisterCall::Read) = call.access() else { continue };
         let Some(last) = last_updates.get(&key) else { continue };
+        let values = reply.found(RegisterCall::Read).unwrap_or_default();
+        let stale = values.iter().find_map(|it| Some((it, overwritten.successor(key, *it)?)));
+
         let is_recent =
             |value: &i64| latest_ends.get(&(key, *value)).is_some_and(|end| *end >= last.invoked);
-        if !reply.found(RegisterCall::Read).unwrap_or_default().iter().any(is_recent) {
-            return Retention::Lost(read, misses(&last.call));
+        if !values.iter().any(is_recent) {
+            let mut why = misses(&last.call);
+            // A store that orders its writes by logical clocks fails only for this reason.
+            if let (Some(value), None) = (values.first(), stale) {
+                why += &format!(
+                    ". The check orders writes by real time: that update began after the write of {value} had \
+                     ended, so it must win even if its node had not heard of that write"
+                );
+            }
+            return Retention::Lost(read, why);
+        }
+        if let Some((value, update)) = stale.filter(|_| R::HAS_SIBLINGS) {
+            let update = &history.operations()[update].call;
+            let why =
+                format!("although a client that had seen {value} overwrote it with “{update}”");
+            return Retention::Lost(read, why);
         }
     }
     if last_updates.is_empty() { Retention::NoUpdates } else { Retention::Kept }
+}
+
+/// The values that a client has seen and overwritten by the time `settled`.
+fn overwritten<'a, C: RegisterAccess, R: Observation>(
+    history: &History<C, R>,
+    settled: f64,
+    crashes: Crashes<'a>,
+) -> Superseded<'a, u64> {
+    let mut superseded = Superseded::new(crashes);
+    for (index, operation, reply) in history.events_before_final_reads(settled) {
+        let (key, call) = operation.call.access();
+        for value in reply.and_then(|it| it.found(call)).unwrap_or_default() {
+            superseded.reads(operation, key, value);
+        }
+        match (target(&operation.call).filter(|_| !has_no_effect(operation)), reply) {
+            (Some((_, value)), None) => superseded.calls_write(index, key, value),
+            (Some(_), Some(_)) => {
+                superseded.supersedes(index, operation, key);
+                superseded.sees(operation, key, index);
+            }
+            (None, _) => {}
+        }
+    }
+    superseded
 }

@@ -1,6 +1,7 @@
 //! A read of a set returns only elements that a client has added.
 
-use super::{EventualChecks, ReadValidity, Retention, misses, was_refused, wrong_kind};
+use super::superseded::Superseded;
+use super::{Crashes, EventualChecks, ReadValidity, Retention, misses, was_refused, wrong_kind};
 use crate::consistency::{History, Operation, SetCall, SetReply};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -73,8 +74,10 @@ pub(crate) fn required_members(history: &SetHistory, settled: f64) -> BTreeMap<i
     updates.into_iter().filter_map(|(element, all)| Some((element, required(all)?))).collect()
 }
 
-fn retention(history: &SetHistory, settled: f64) -> Retention {
-    let required = required_members(history, settled);
+fn retention(history: &SetHistory, settled: f64, crashes: Crashes) -> Retention {
+    let mut required = required_members(history, settled);
+    required.extend(observed_removals(history, settled, crashes).map(|element| (element, false)));
+
     for (read, _, reply) in history.final_replies(settled) {
         let SetReply::Elements(elements) = reply else { continue };
         if let Some((&element, &is_member)) =
@@ -85,4 +88,36 @@ fn retention(history: &SetHistory, settled: f64) -> Retention {
         }
     }
     if required.is_empty() { Retention::NoUpdates } else { Retention::Kept }
+}
+
+/// The elements of which each addition was removed by a client that had seen it. Each element is its own key.
+fn observed_removals(
+    history: &SetHistory,
+    settled: f64,
+    crashes: Crashes,
+) -> impl Iterator<Item = i64> {
+    let removal = |it: &Operation<_, _>| match it.call {
+        SetCall::Remove(element) => Some(element),
+        _ => None,
+    };
+    let removed: BTreeSet<i64> = history.before_final_reads(settled).filter_map(removal).collect();
+
+    let mut superseded = Superseded::new(crashes);
+    for (index, operation, reply) in history.events_before_final_reads(settled) {
+        match (&operation.call, reply) {
+            (&SetCall::Add(element), None) => superseded.calls_write(index, element, element),
+            (&SetCall::Add(element), Some(_)) => superseded.sees(operation, element, index),
+            (&SetCall::Remove(element), Some(_)) => {
+                superseded.supersedes(index, operation, element)
+            }
+            (&SetCall::Contains(element), Some(SetReply::Contained(true))) => {
+                superseded.reads(operation, element, element);
+            }
+            (SetCall::Read, Some(SetReply::Elements(all))) => {
+                removed.intersection(all).for_each(|it| superseded.reads(operation, *it, *it));
+            }
+            _ => {}
+        }
+    }
+    removed.into_iter().filter(move |it| superseded.successor(*it, *it).is_some())
 }

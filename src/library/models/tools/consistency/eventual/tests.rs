@@ -100,13 +100,13 @@ fn compare<S: Specification<Call: Debug, Reply: Debug>>(
         }
 
         let (read, before) = history.operations().split_last().unwrap();
-        let is_lost = matches!(retention(&history, SETTLED), Retention::Lost(..));
+        let is_lost = matches!(retention(&history, SETTLED, None), Retention::Lost(..));
         assert_eq!(is_lost, !is_kept(before, read), "{:#?}", history.operations());
         // An update that follows the final read at once changes nothing.
         let (mut longer, (call, reply)) =
             (history.clone(), draw(&mut Rng::new(seed, 1, "last"), false));
         longer.invoke(3, call, SETTLED).returns(3, reply, SETTLED);
-        assert_eq!(retention(&longer, SETTLED), retention(&history, SETTLED));
+        assert_eq!(retention(&longer, SETTLED, None), retention(&history, SETTLED, None));
         *(if is_lost { &mut losing } else { &mut keeping }) += 1;
     }
     assert!(inventing.min(losing).min(keeping) > 30, "{inventing}, {losing}, {keeping}");

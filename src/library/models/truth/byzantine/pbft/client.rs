@@ -1,8 +1,9 @@
 //! The client that runs on each replica's node. It is not part of the replica, and is honest even if the replica is
 //! faulty.
 
-use super::{Pbft, PbftMessage};
+use super::{Pbft, PbftMessage, RETRY};
 use crate::paxos::Command;
+use crate::retransmission::Retransmission;
 use pillars_tools::cluster::{Outbox, Replica, Request};
 use pillars_tools::consistency::{KeyValueCall, RegisterReply};
 use pillars_tools::encoded;
@@ -10,27 +11,63 @@ use pillars_tools::encoded;
 /// A request that has not received f + 1 equal replies yet.
 #[derive(Clone, Debug)]
 pub(super) struct Pending {
-    pub request: Request,
-    pub call: KeyValueCall,
+    request: Request,
+    call: KeyValueCall,
     /// The replies, each with the replica that sent it.
-    pub replies: Vec<(usize, RegisterReply)>,
+    replies: Vec<(usize, RegisterReply)>,
+    retransmission: Retransmission,
 }
 
-encoded! { struct Pending { request, call, replies } }
+encoded! { struct Pending { request, call, replies, retransmission } }
 
 impl Pbft {
-    /// Sends a request to a replica.
-    pub(super) fn asks(
+    /// Sends a new request to the primary.
+    pub(super) fn asks_primary(
         &mut self,
-        to: usize,
-        number: usize,
+        request: Request,
         call: KeyValueCall,
         out: &mut Outbox<Self>,
     ) {
-        let command = Command::Call { node: self.node, number, call };
+        // If the retry timer is already running, its next tick comes too soon.
+        let (number, retransmission) =
+            (request.number(), Retransmission::after(self.retries.into()));
+        self.pending.insert(number, Pending { request, call, replies: vec![], retransmission });
+        self.asks(
+            self.primary(out.nodes()),
+            vec![Command::Call { node: self.node, number, call }],
+            out,
+        );
+        self.sets_retry_timer(out);
+    }
+
+    /// Sends the overdue requests to all replicas, and forgets those that nobody waits for.
+    pub(super) fn asks_all(&mut self, out: &mut Outbox<Self>) {
+        self.retries = false;
+        self.pending.retain(|_, pending| !out.has_expired(pending.request));
+        let mut commands = vec![];
+        for (&number, pending) in &mut self.pending {
+            if pending.retransmission.tick() {
+                commands.push(Command::Call { node: self.node, number, call: pending.call });
+            }
+        }
+        for to in (0..out.nodes()).filter(|_| !commands.is_empty()) {
+            self.asks(to, commands.clone(), out);
+        }
+        self.sets_retry_timer(out);
+    }
+
+    fn sets_retry_timer(&mut self, out: &mut Outbox<Self>) {
+        if !self.retries && !self.pending.is_empty() {
+            self.retries = true;
+            out.set_timer(self.patience, RETRY);
+        }
+    }
+
+    /// Sends requests to a replica.
+    fn asks(&mut self, to: usize, commands: Vec<Command>, out: &mut Outbox<Self>) {
         match to == self.node {
-            true => self.message(to, PbftMessage::Request { command }, out),
-            false => out.send(to, PbftMessage::Request { command }),
+            true => self.message(to, PbftMessage::Request { commands }, out),
+            false => out.send(to, PbftMessage::Request { commands }),
         }
     }
 

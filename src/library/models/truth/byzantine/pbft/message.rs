@@ -34,33 +34,33 @@ pub struct Baggage {
 /// slots and view changes.
 #[derive(Clone, PartialEq)]
 pub enum PbftMessage {
-    /// A client's request.
-    Request { command: Command },
+    /// A client's new request, or all requests that are repeated together.
+    Request { commands: Vec<Command> },
     /// The primary assigns a request to a slot.
     PrePrepare { view: u64, slot: u64, command: Command },
     /// A backup has accepted the assignment.
     Prepare { view: u64, slot: u64, command: Command },
     /// The replica has seen that a quorum has accepted the assignment.
     Commit { view: u64, slot: u64, command: Command },
-    /// The result of the client's request with this number.
-    Reply { number: usize, reply: RegisterReply },
+    /// The results of the client's requests with these numbers.
+    Reply { replies: Vec<(usize, RegisterReply)> },
     /// The replica demands the next primary.
     ViewChange { view: u64, baggage: Baggage },
     /// The next primary starts its view, with the demands that justify it.
     NewView { view: u64, votes: Vec<(usize, Baggage)> },
     /// The replica is missing the slots from `from` on, and asks for them.
     Lacks { from: u64 },
-    /// The request in this slot is committed.
-    Committed { slot: u64, command: Command },
+    /// The requests in these slots are committed.
+    Committed { slots: Vec<(u64, Command)> },
 }
 
 encoded! { struct Certificate { slot, view, command } }
 encoded! { struct Baggage { stable, applied, prepared } }
 encoded! {
     enum PbftMessage {
-        Request { command }, PrePrepare { view, slot, command }, Prepare { view, slot, command },
-        Commit { view, slot, command }, Reply { number, reply }, ViewChange { view, baggage },
-        NewView { view, votes }, Lacks { from }, Committed { slot, command }
+        Request { commands }, PrePrepare { view, slot, command }, Prepare { view, slot, command },
+        Commit { view, slot, command }, Reply { replies }, ViewChange { view, baggage },
+        NewView { view, votes }, Lacks { from }, Committed { slots }
     }
 }
 
@@ -71,7 +71,10 @@ impl fmt::Debug for PbftMessage {
         // The first view is left out, to save space.
         let of = |view: u64| if view == 0 { String::new() } else { format!(", view {view}") };
         match self {
-            Self::Request { command } => write!(f, "ask: {command}"),
+            Self::Request { commands } => match commands[..] {
+                [command] => write!(f, "ask: {command}"),
+                _ => write!(f, "ask: {} commands", commands.len()),
+            },
             Self::PrePrepare { view, slot, command } => {
                 write!(f, "pre-prepare {slot}{}: {command}", of(*view))
             }
@@ -81,11 +84,17 @@ impl fmt::Debug for PbftMessage {
             Self::Commit { view, slot, command } => {
                 write!(f, "commit {slot}{}: {command}", of(*view))
             }
-            Self::Reply { reply, .. } => write!(f, "reply: {reply}"),
+            Self::Reply { replies } => match replies[..] {
+                [(_, reply)] => write!(f, "reply: {reply}"),
+                _ => write!(f, "reply to {} commands", replies.len()),
+            },
             Self::ViewChange { view, .. } => write!(f, "view {view}?"),
             Self::NewView { view, .. } => write!(f, "view {view} begins"),
             Self::Lacks { from } => write!(f, "lacks {from} and later"),
-            Self::Committed { slot, command } => write!(f, "has {slot}: {command}"),
+            Self::Committed { slots } => match slots[..] {
+                [(slot, command)] => write!(f, "has {slot}: {command}"),
+                _ => write!(f, "has {} slots", slots.len()),
+            },
         }
     }
 }

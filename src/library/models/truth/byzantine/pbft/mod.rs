@@ -10,6 +10,7 @@ mod views;
 pub use message::{Baggage, Certificate, PbftMessage};
 
 use crate::paxos::{Command, ReplicatedLog, SlotAgreement, SlotValidity, Store};
+use crate::retransmission::Retransmission;
 use PbftMessage::{Commit, Committed, Lacks, NewView, PrePrepare, Prepare, Reply, ViewChange};
 use client::Pending;
 use pillars_tools::cluster::{Outbox, Property, Replica, Request, Setting, compiled_here};
@@ -55,8 +56,10 @@ pub const fn pbft_messages(nodes: usize) -> usize {
 ///
 /// By default a quorum has (n + f) / 2 + 1 replicas (which is 2 f + 1 if n is 3 f + 1), and the
 /// primary of view v is node v modulo n. A client asks all replicas if it has no response after 50
-/// ms. A replica that knows of a request demands another primary if nothing is executed for 100 ms;
-/// this timeout doubles with each further view change.
+/// ms, or after up to 100 ms if it has other requests open. It backs off if it has to ask again, and
+/// gives up when the request has timed out. A replica that knows of a request demands another primary
+/// if nothing is executed for 100 ms; this timeout doubles with each view change, until the replica
+/// has executed all requests that it knows of.
 ///
 /// ```
 /// # use pillars_tools::cluster::Scenario;
@@ -78,6 +81,8 @@ pub struct Pbft {
     /// The calls of this node's clients, with the numbers of their requests.
     asked: Vec<(usize, KeyValueCall)>,
     pending: BTreeMap<usize, Pending>,
+    /// Whether the client's retry timer is set.
+    retries: bool,
     view: u64,
     /// Whether it has left a view and the next one has not begun.
     is_between: bool,
@@ -99,18 +104,19 @@ pub struct Pbft {
     alarm: u64,
     is_armed: bool,
     changes: i32,
-    /// The number of slots executed at the last tick, and the number of ticks since then without
-    /// progress.
+    /// The number of slots executed at the last tick, and when to ask for further ones if that number stays the same.
     before: u64,
-    waited: u32,
+    lacking: Retransmission,
+    /// When to repeat its demand for a view.
+    demanding: Retransmission,
 }
 
 encoded! { enum ByzantineFault { Silent, Equivocates, Lies } }
 encoded! {
     struct Pbft {
-        node, faults, quorum, behaviour, traitors, patience, timeout, asked, pending, view,
+        node, faults, quorum, behaviour, traitors, patience, timeout, asked, pending, retries, view,
         is_between, slots, committed, store, stable, next, known, requests, results, wanted, begun,
-        told, early, alarm, is_armed, changes, before, waited
+        told, early, alarm, is_armed, changes, before, lacking, demanding
     }
 }
 
@@ -119,8 +125,6 @@ const KINDS: u64 = 3;
 const TICK: u64 = 0;
 const RETRY: u64 = 1;
 const ALARM: u64 = 2;
-/// The most slots that are sent at a time to a replica that is catching up.
-const HELPING: u64 = 64;
 
 impl Pbft {
     /// Creates the replica for a node, with the greatest number of faults that the cluster can
@@ -136,6 +140,7 @@ impl Pbft {
             timeout: 100.0,
             asked: vec![],
             pending: BTreeMap::new(),
+            retries: false,
             view: 0,
             is_between: false,
             slots: BTreeMap::new(),
@@ -154,7 +159,8 @@ impl Pbft {
             is_armed: false,
             changes: 0,
             before: 0,
-            waited: 0,
+            lacking: Retransmission::after(1),
+            demanding: Retransmission::after(0),
         }
     }
 
@@ -187,34 +193,46 @@ impl Pbft {
         self.message(self.node, message.clone(), out);
     }
 
-    fn hears_request(&mut self, from: usize, command: Command, out: &mut Outbox<Self>) {
-        let Command::Call { node, number, .. } = command else { return };
-        if let Some(reply) = self.results.get(&(node, number)) {
-            return self.answers(node, number, *reply, out);
+    fn hears_requests(&mut self, from: usize, commands: Vec<Command>, out: &mut Outbox<Self>) {
+        let (mut replies, mut repeated) = (vec![], vec![]);
+        for command in commands {
+            let Command::Call { node, number, .. } = command else { continue };
+            if let Some(reply) = self.results.get(&(node, number)) {
+                replies.extend((from == node).then_some((number, *reply)));
+                continue;
+            }
+            let is_new = self.requests.insert((node, number), command).is_none();
+            self.arms(out);
+            if self.is_primary(out) {
+                self.orders(command, out);
+            } else if !is_new && !self.is_between && from == node && from != self.node {
+                repeated.push(command);
+            }
         }
-        let is_new = self.requests.insert((node, number), command).is_none();
-        self.arms(out);
-        if self.is_primary(out) {
-            self.orders(command, out);
-        } else if !is_new && !self.is_between && from == node && from != self.node {
-            // The client repeats its request, so the primary may not have received it.
-            let primary = self.primary(out.nodes());
-            self.tell(primary, PbftMessage::Request { command }, out);
+
+        if !replies.is_empty() {
+            self.answers(from, replies, out);
+        }
+        // The client repeats these requests, so the primary may not have received them.
+        self.tells_primary(repeated, out);
+    }
+
+    fn tells_primary(&mut self, commands: Vec<Command>, out: &mut Outbox<Self>) {
+        if !commands.is_empty() {
+            self.tell(self.primary(out.nodes()), PbftMessage::Request { commands }, out);
         }
     }
 
     fn answers(
         &mut self,
         node: usize,
-        number: usize,
-        reply: RegisterReply,
+        mut replies: Vec<(usize, RegisterReply)>,
         out: &mut Outbox<Self>,
     ) {
-        let reply = match self.behaviour {
-            Some(ByzantineFault::Lies) => RegisterReply::Value(Some(-1)),
-            _ => reply,
-        };
-        self.tell(node, Reply { number, reply }, out);
+        if self.behaviour == Some(ByzantineFault::Lies) {
+            replies.iter_mut().for_each(|(_, reply)| *reply = RegisterReply::Value(Some(-1)));
+        }
+        self.tell(node, Reply { replies }, out);
     }
 
     /// As primary, assigns a request to the next slot.
@@ -296,11 +314,15 @@ impl Pbft {
             if let Command::Call { node, number, .. } = command {
                 self.requests.remove(&(node, number));
             }
-            (self.changes, self.is_armed) = (0, false);
+            // A backlog is executed in waves. With a short timeout, each gap would cause a view change, which adds to it.
+            if self.requests.is_empty() {
+                self.changes = 0;
+            }
+            self.is_armed = false;
             self.arms(out);
             if let Some((node, number, reply)) = done {
                 self.results.insert((node, number), reply);
-                self.answers(node, number, reply, out);
+                self.answers(node, vec![(number, reply)], out);
             }
         }
     }
@@ -332,12 +354,8 @@ impl Replica for Pbft {
     }
 
     fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
-        let number = request.number();
-        self.asked.push((number, call));
-        self.pending.insert(number, Pending { request, call, replies: vec![] });
-        out.set_timer(self.patience, RETRY + KINDS * number as u64);
-        let primary = self.primary(out.nodes());
-        self.asks(primary, number, call, out);
+        self.asked.push((request.number(), call));
+        self.asks_primary(request, call, out);
     }
 
     fn message(&mut self, from: usize, message: PbftMessage, out: &mut Outbox<Self>) {
@@ -345,7 +363,7 @@ impl Replica for Pbft {
             self.flatters(from, &message, out);
         }
         match message {
-            PbftMessage::Request { command } => self.hears_request(from, command, out),
+            PbftMessage::Request { commands } => self.hears_requests(from, commands, out),
             PrePrepare { view, slot, command } => {
                 let is_primary = from == (view % out.nodes() as u64) as usize;
                 if is_primary && view == self.view && !self.is_between {
@@ -369,7 +387,11 @@ impl Replica for Pbft {
                     self.looks_at(slot, out);
                 }
             }
-            Reply { number, reply } => self.hears_reply(from, number, reply, out),
+            Reply { replies } => {
+                for (number, reply) in replies {
+                    self.hears_reply(from, number, reply, out);
+                }
+            }
             ViewChange { view, baggage } => self.hears_wish(from, view, baggage, out),
             NewView { view, votes } => {
                 if from == (view % out.nodes() as u64) as usize {
@@ -378,21 +400,17 @@ impl Replica for Pbft {
             }
             Lacks { from: first } if from != self.node => self.helps(from, first, out),
             Lacks { .. } => {}
-            Committed { slot, command } => self.hears_of_slot(from, slot, command, out),
+            Committed { slots } => {
+                for (slot, command) in slots {
+                    self.hears_of_slot(from, slot, command, out);
+                }
+            }
         }
     }
 
     fn timer(&mut self, number: u64, out: &mut Outbox<Self>) {
         match number % KINDS {
-            RETRY => {
-                let asked = (number / KINDS) as usize;
-                if let Some(&Pending { call, .. }) = self.pending.get(&asked) {
-                    out.set_timer(self.patience, number);
-                    for to in 0..out.nodes() {
-                        self.asks(to, asked, call, out);
-                    }
-                }
-            }
+            RETRY => self.asks_all(out),
             ALARM if number / KINDS == self.alarm && self.is_armed => {
                 self.is_armed = false;
                 if self.is_between || !self.requests.is_empty() {
@@ -406,7 +424,7 @@ impl Replica for Pbft {
 
     fn restart(&mut self, out: &mut Outbox<Self>) {
         self.pending.clear();
-        self.is_armed = false;
+        (self.retries, self.is_armed) = (false, false);
         self.arms(out);
         self.start(out);
     }

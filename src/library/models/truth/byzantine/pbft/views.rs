@@ -3,14 +3,16 @@
 
 use super::message::PbftMessage::{Committed, Lacks, NewView, ViewChange};
 use super::slots::begin;
-use super::{Baggage, ByzantineFault, Certificate, HELPING, Pbft, PbftMessage, TICK};
+use super::{Baggage, ByzantineFault, Certificate, Pbft, TICK};
 use crate::paxos::Command;
+use crate::retransmission::Retransmission;
 use pillars_tools::cluster::Outbox;
 
 impl Pbft {
     pub(super) fn wants(&mut self, view: u64, out: &mut Outbox<Self>) {
         (self.view, self.is_between, self.is_armed) = (view, true, false);
         self.changes += 1;
+        self.demanding = Retransmission::after(0);
         self.arms(out);
         self.tells_what_it_wants(out);
     }
@@ -104,22 +106,18 @@ impl Pbft {
             }
         }
         self.arms(out);
-        let primary = self.primary(out.nodes());
-        let requests: Vec<Command> = self.requests.values().copied().collect();
-        for command in requests {
-            self.tell(primary, PbftMessage::Request { command }, out);
-        }
+        self.tells_primary(self.requests.values().copied().collect(), out);
     }
 
+    /// Sends a replica all committed slots from the first one that it is missing.
     pub(super) fn helps(&mut self, to: usize, from: u64, out: &mut Outbox<Self>) {
-        let slots = self.committed.range(from..from.saturating_add(HELPING));
-        let slots: Vec<(u64, Command)> = slots.map(|(slot, it)| (*slot, *it)).collect();
-        for (slot, command) in slots {
-            let command = match self.behaviour {
-                Some(ByzantineFault::Lies) => Command::Nothing,
-                _ => command,
-            };
-            self.tell(to, Committed { slot, command }, out);
+        let lies = self.behaviour == Some(ByzantineFault::Lies);
+        let told = |(slot, command): (&u64, &Command)| {
+            (*slot, if lies { Command::Nothing } else { *command })
+        };
+        let slots: Vec<(u64, Command)> = self.committed.range(from..).map(told).collect();
+        if !slots.is_empty() {
+            self.tell(to, Committed { slots }, out);
         }
     }
 
@@ -151,13 +149,14 @@ impl Pbft {
         out.set_timer(self.patience, TICK);
         let applied = self.store.applied();
         let waits = !self.requests.is_empty() || self.committed.range(applied..).next().is_some();
-        self.waited = if waits && applied == self.before { self.waited + 1 } else { 0 };
-        // A request can be under way for a whole tick without being lost.
-        if self.waited >= 2 {
+        if !waits || applied != self.before {
+            // A request can be under way for a whole tick without being lost.
+            self.lacking = Retransmission::after(1);
+        } else if self.lacking.tick() {
             self.tell_all(&Lacks { from: applied }, out);
         }
         self.before = applied;
-        if self.is_between {
+        if self.is_between && self.demanding.tick() {
             self.tells_what_it_wants(out);
         }
     }

@@ -1,12 +1,13 @@
 //! A replicated register on the simulated cluster whose replicas are updated by two-phase commit.
 
+use crate::retransmission::Retransmission;
 use pillars_core::checks::positive;
 use pillars_tools::cluster::{Outbox, Property, Replica, Request, compiled_here};
 use pillars_tools::consistency::{RegisterCall, RegisterReply, RegisterSpec};
 use pillars_tools::encoded;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// The time after which a node repeats a message, in milliseconds.
+/// The time after which a node first repeats a message, in milliseconds.
 const AGAIN: f64 = 10.0;
 
 /// A replicated register whose writes are transactions with two-phase commit, for a `Scenario`.
@@ -37,6 +38,7 @@ struct Doubt {
     transaction: u64,
     value: i64,
     since: f64,
+    retransmission: Retransmission,
 }
 
 /// The memory of the coordinator.
@@ -59,6 +61,7 @@ struct Open {
     decided: Option<bool>,
     /// The nodes that have voted, and later those that know the outcome.
     answers: Vec<usize>,
+    retransmission: Retransmission,
 }
 
 /// Who asked for a write.
@@ -96,9 +99,9 @@ encoded! {
         value, outcomes, doubt, reads, writes, next_write, coordinates, patience
     }
 }
-encoded! { struct Doubt { transaction, value, since } }
+encoded! { struct Doubt { transaction, value, since, retransmission } }
 encoded! { struct Coordinates { transactions, open, queue, asked } }
-encoded! { struct Open { transaction, value, asks, decided, answers } }
+encoded! { struct Open { transaction, value, asks, decided, answers, retransmission } }
 encoded! { enum Asks { Client(Request), Node(usize, u64) } }
 encoded! {
     enum TwoPhaseMessage {
@@ -140,7 +143,9 @@ impl TwoPhaseRegister {
         let Some((asks, value)) = self.coordinates.queue.pop_front() else { return };
         self.coordinates.transactions += 1;
         let transaction = self.coordinates.transactions;
-        let open = Open { transaction, value, asks, decided: None, answers: vec![] };
+        let retransmission = Retransmission::after(1);
+        let open =
+            Open { transaction, value, asks, decided: None, answers: vec![], retransmission };
         self.coordinates.open = Some(open);
         out.broadcast(TwoPhaseMessage::Prepare(transaction, value));
         self.has_heard(out);
@@ -165,6 +170,7 @@ impl TwoPhaseRegister {
     fn decides(&mut self, commits: bool, out: &mut Outbox<Self>) {
         let Some(open) = &mut self.coordinates.open else { return };
         (open.decided, open.answers) = (Some(commits), vec![]);
+        open.retransmission = Retransmission::after(1);
         let (transaction, value, asks) = (open.transaction, open.value, open.asks);
         self.outcomes.insert(transaction, commits);
         if commits {
@@ -246,7 +252,9 @@ impl Replica for TwoPhaseRegister {
                     return;
                 }
                 if known.is_none() {
-                    self.doubt = Some(Doubt { transaction, value, since: out.now() });
+                    let retransmission = Retransmission::after(1);
+                    self.doubt =
+                        Some(Doubt { transaction, value, since: out.now(), retransmission });
                 }
                 if known.is_none_or(|known| known == transaction) {
                     out.send(from, TwoPhaseMessage::Vote(transaction));
@@ -268,10 +276,15 @@ impl Replica for TwoPhaseRegister {
         }
     }
 
-    /// Repeats messages that may have been lost.
+    /// Forgets the requests that nobody waits for, and repeats messages that may have been lost.
     fn timer(&mut self, _: u64, out: &mut Outbox<Self>) {
         out.set_timer(AGAIN, 0);
-        if let Some(open) = &self.coordinates.open {
+        self.reads.retain(|request| !out.has_expired(*request));
+        self.writes.retain(|_, request| !out.has_expired(*request));
+
+        if let Some(open) = &mut self.coordinates.open
+            && open.retransmission.tick()
+        {
             let again = match open.decided {
                 None => TwoPhaseMessage::Prepare(open.transaction, open.value),
                 Some(commits) => TwoPhaseMessage::Decide(open.transaction, commits),
@@ -280,11 +293,13 @@ impl Replica for TwoPhaseRegister {
                 out.send(to, again.clone());
             }
         }
-        if let Some(doubt) = self.doubt {
-            out.send(0, TwoPhaseMessage::Ask(doubt.transaction));
-            if self.patience.is_some_and(|patience| out.now() - doubt.since > patience) {
-                self.is_told(doubt.transaction, false, out);
-            }
+        let Some(doubt) = &mut self.doubt else { return };
+        let transaction = doubt.transaction;
+        if doubt.retransmission.tick() {
+            out.send(0, TwoPhaseMessage::Ask(transaction));
+        }
+        if self.patience.is_some_and(|patience| out.now() - doubt.since > patience) {
+            self.is_told(transaction, false, out);
         }
     }
 

@@ -2,6 +2,7 @@
 //! Altinbuken, 2015), which implements a key-value store.
 
 mod encoding;
+mod replication;
 mod retransmission;
 
 use super::command::{Command, ReplicatedLog, Store};
@@ -13,16 +14,15 @@ use super::single::Ballot;
 use super::slot_agreement::SlotAgreement;
 use super::slot_validity::SlotValidity;
 use super::tenure::Chronicle;
+use crate::retransmission::Retransmission;
 use pillars_core::checks::positive;
 use pillars_tools::cluster::{Outbox, Property, Replica, Request, Setting, compiled_here};
 use pillars_tools::consistency::{KeyValueCall, KeyValueSpec};
-use retransmission::{RetransmissionTimer, RoundTrips};
+use retransmission::{RoundTrips, Unanswered};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of the periodic timer. Other numbers belong to elections.
 const TICK: u64 = 0;
-/// The most slots or calls that are sent again at a time, so that a backlog does not flood the network.
-const BATCH: usize = 64;
 
 /// A replica of a key-value store that orders all commands, reads included, in a log by
 /// Multi-Paxos. Use it with a `Scenario`.
@@ -32,9 +32,9 @@ const BATCH: usize = 64;
 /// By default a quorum is a majority, the leader sends a heartbeat every 20 ms, and a replica that
 /// has not received one for 100 to 200 ms stands for election. Node 0 does so at the beginning.
 ///
-/// A message is sent again only when it is overdue: after five times the shortest of the recent round
-/// trips, but no sooner than after one heartbeat. Each repetition doubles that time, up to the
-/// election timeout.
+/// A message is sent again only when it is overdue: after about five times the shortest of the recent
+/// round trips, but no sooner than after one heartbeat. The replica then backs off: it waits for a quarter of
+/// the message's age, up to 16 heartbeats. A replica stops forwarding a call when its client has given up.
 ///
 /// ```
 /// # use pillars_tools::cluster::Scenario;
@@ -64,20 +64,22 @@ pub struct MultiPaxos {
     /// How long this node's proposals have waited for a quorum, and its forwarded calls for their replies.
     proposal_times: RoundTrips,
     forwarding_times: RoundTrips,
-    /// A number of slots that a leader has executed and this node had not, and the timer of their decisions.
-    missing: Option<(u64, RetransmissionTimer)>,
+    /// The number of slots up to the last one that this node knows to be decided.
+    decided: u64,
+    /// The same number at a tick at which this node had not executed all of these slots, and when to ask for them.
+    missing: Option<(u64, Retransmission)>,
     role: Role,
     leader: Option<usize>,
     election: u64,
     chronicle: Option<Chronicle>,
 }
 
-/// A client's call that has not been answered. It has a timer once it has been forwarded to another node.
+/// A client's call that has not been answered. It is repeated from when it is forwarded to another node until it is decided.
 #[derive(Clone, Debug)]
 struct WaitingCall {
     request: Request,
     call: KeyValueCall,
-    timer: Option<RetransmissionTimer>,
+    forwarded: Option<Unanswered>,
 }
 
 #[derive(Clone, Debug)]
@@ -92,10 +94,18 @@ struct Leadership {
     ballot: Ballot,
     /// The first free slot.
     next: u64,
-    /// For each open slot, the proposed command, the replicas that have accepted it, and its timer.
-    open: BTreeMap<u64, (Command, Vec<usize>, RetransmissionTimer)>,
+    /// The slots that are not decided yet.
+    open: BTreeMap<u64, Proposal>,
     /// The calls that are in the log already.
     known: BTreeSet<(usize, usize)>,
+}
+
+#[derive(Clone, Debug)]
+struct Proposal {
+    command: Command,
+    /// The replicas that have accepted the command.
+    votes: Vec<usize>,
+    unanswered: Unanswered,
 }
 
 impl MultiPaxos {
@@ -115,6 +125,7 @@ impl MultiPaxos {
             waiting: BTreeMap::new(),
             proposal_times: RoundTrips::default(),
             forwarding_times: RoundTrips::default(),
+            decided: 0,
             missing: None,
             role: Role::Follower,
             leader: None,
@@ -259,87 +270,14 @@ impl MultiPaxos {
             chronicle.leads(out.time(), ballot);
         }
         self.tell_all(Leads { ballot, applied: self.store.applied() }, out);
-        for slot in self.store.applied()..end {
-            if self.chosen.contains_key(&slot) {
-                continue;
-            }
+
+        let mut slots = vec![];
+        for slot in (self.store.applied()..end).filter(|it| !self.chosen.contains_key(it)) {
             let found = found.get(&slot).filter(|_| self.flaw != Some(PaxosFlaw::IgnoresAccepted));
-            self.proposes(slot, found.map_or(Command::Nothing, |(_, command)| *command), out);
+            slots.push((slot, found.map_or(Command::Nothing, |(_, command)| *command)));
         }
+        self.proposes(slots, out);
         self.asks_again(out);
-    }
-
-    fn proposes(&mut self, slot: u64, command: Command, out: &mut Outbox<Self>) {
-        let Role::Leader(leader) = &mut self.role else { return };
-        let ballot = leader.ballot;
-        if let Command::Call { node, number, .. } = command {
-            leader.known.insert((node, number));
-        }
-        let timer = self.proposal_times.start_timer(out.now(), self.heartbeat, self.timeout);
-        leader.open.insert(slot, (command, vec![], timer));
-        self.tell_all(Accept { ballot, slot, command }, out);
-    }
-
-    /// Proposes a command, if this node leads and the command is not in the log yet.
-    fn takes(&mut self, command: Command, out: &mut Outbox<Self>) {
-        let Role::Leader(leader) = &mut self.role else { return };
-        let Command::Call { node, number, .. } = command else { return };
-        if leader.known.contains(&(node, number)) {
-            return;
-        }
-        let slot = leader.next;
-        leader.next += 1;
-        self.proposes(slot, command, out);
-    }
-
-    /// Forwards a call to the leader, if one is known.
-    fn asks(&mut self, number: usize, out: &mut Outbox<Self>) {
-        let Some(leader) = self.leader else { return };
-        let Some(waiting) = self.waiting.get_mut(&number) else { return };
-        let timer = self.forwarding_times.start_timer(out.now(), self.heartbeat, self.timeout);
-        waiting.timer = (leader != out.node()).then_some(timer);
-        let command = Command::Call { node: out.node(), number, call: waiting.call };
-        self.tell(leader, Forward { command }, out);
-    }
-
-    /// Forwards all waiting calls to a new leader.
-    fn asks_again(&mut self, out: &mut Outbox<Self>) {
-        let numbers: Vec<usize> = self.waiting.keys().copied().collect();
-        for number in numbers {
-            self.asks(number, out);
-        }
-    }
-
-    fn hears_vote(&mut self, from: usize, ballot: Ballot, slot: u64, out: &mut Outbox<Self>) {
-        let (_, quorum) = self.quorum_sizes(out.nodes());
-        let Role::Leader(leader) = &mut self.role else { return };
-        if leader.ballot != ballot {
-            return;
-        }
-        let Some((command, votes, timer)) = leader.open.get_mut(&slot) else { return };
-        if !votes.contains(&from) || self.flaw == Some(PaxosFlaw::CountsTwice) {
-            votes.push(from);
-        }
-        if votes.len() >= quorum {
-            let command = *command;
-            self.proposal_times.record_answer(*timer, out.now());
-            leader.open.remove(&slot);
-            self.tell_all(Chosen { slot, command }, out);
-        }
-    }
-
-    /// Executes all commands that have become ready, and answers this node's clients.
-    fn learns(&mut self, slot: u64, command: Command, out: &mut Outbox<Self>) {
-        self.chosen.entry(slot).or_insert(command);
-        self.stop_forwarding(command, out);
-        while let Some(command) = self.chosen.get(&self.store.applied()) {
-            let Some((node, number, reply)) = self.store.apply(command) else { continue };
-            if node == out.node()
-                && let Some(waiting) = self.waiting.remove(&number)
-            {
-                out.reply(waiting.request, reply);
-            }
-        }
     }
 
     fn hears_of_leader(&mut self, from: usize, ballot: Ballot, out: &mut Outbox<Self>) {
@@ -379,8 +317,8 @@ impl Replica for MultiPaxos {
     fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
         let number = request.number();
         self.asked.push((number, call));
-        self.waiting.insert(number, WaitingCall { request, call, timer: None });
-        self.asks(number, out);
+        self.waiting.insert(number, WaitingCall { request, call, forwarded: None });
+        self.asks(&[number], out);
     }
 
     fn message(&mut self, from: usize, message: MultiPaxosMessage, out: &mut Outbox<Self>) {
@@ -400,32 +338,29 @@ impl Replica for MultiPaxos {
                 let accepted = slots.map(|(slot, (at, command))| (*slot, *at, *command)).collect();
                 self.tell(from, Promise { ballot, accepted }, out);
             }
-            Accept { ballot, slot, command } => {
+            Accept { ballot, slots } => {
                 self.hears_of_leader(from, ballot, out);
-                self.accepted.insert(slot, (ballot, command));
-                self.tell(from, Accepted { ballot, slot }, out);
+                for &(slot, command) in &slots {
+                    self.accepted.insert(slot, (ballot, command));
+                }
+                let slots = slots.into_iter().map(|(slot, _)| slot).collect();
+                self.tell(from, Accepted { ballot, slots }, out);
             }
             Leads { ballot, applied } => {
                 self.hears_of_leader(from, ballot, out);
-                if self.are_decisions_overdue(applied, out.now()) {
-                    self.tell(from, Lacks { from: self.store.applied() }, out);
-                }
+                self.decided = self.decided.max(applied);
             }
             Promise { ballot, accepted } => self.hears_promise(from, ballot, accepted, out),
-            Accepted { ballot, slot } => self.hears_vote(from, ballot, slot, out),
+            Accepted { ballot, slots } => self.hears_votes(from, ballot, &slots, out),
             Refused { promised } => {
                 self.gives_way(promised);
                 if matches!(self.role, Role::Follower) {
                     self.expects_a_leader(out);
                 }
             }
-            Forward { command } => self.takes(command, out),
-            Chosen { slot, command } => self.learns(slot, command, out),
-            Lacks { from: first } => {
-                for (slot, command) in self.chosen.range(first..first + BATCH as u64) {
-                    out.send(from, Chosen { slot: *slot, command: *command });
-                }
-            }
+            Forward { commands } => self.takes(commands, out),
+            Chosen { slots } => self.learns(slots, out),
+            Lacks { from: first } => self.helps(from, first, out),
         }
     }
 
@@ -446,7 +381,8 @@ impl Replica for MultiPaxos {
     fn restart(&mut self, out: &mut Outbox<Self>) {
         (self.role, self.leader) = (Role::Follower, None);
         self.waiting.clear();
-        (self.proposal_times, self.forwarding_times, self.missing) = Default::default();
+        (self.proposal_times, self.forwarding_times) = Default::default();
+        (self.decided, self.missing) = (0, None);
         match self.flaw {
             Some(PaxosFlaw::ForgetsPromises) => self.promised = (0, 0),
             Some(PaxosFlaw::ForgetsAccepted) => {

@@ -1,18 +1,19 @@
 //! Sends the messages of Multi-Paxos again when they are overdue.
 //!
-//! A message that is only waiting in a queue, or crossing an ocean, must not be repeated: the copies would lengthen the
-//! queues, which would cause more copies. So the timeout follows the round trips that the replica has measured, and it
-//! doubles each time that a message is repeated.
+//! A message that is only crossing an ocean should not be repeated, so the first timeout follows the round trips that the
+//! replica has measured. There is one tick for each heartbeat. At each tick, a replica sends another one at most one
+//! repeated message of each kind, however long its backlog is.
 
 use super::super::command::Command;
-use super::super::multi_message::MultiPaxosMessage::{Accept, Forward};
-use super::{BATCH, Leadership, MultiPaxos, Role};
+use super::super::multi_message::MultiPaxosMessage::{Accept, Forward, Lacks};
+use super::{Leadership, MultiPaxos, Role};
+use crate::retransmission::Retransmission;
 use pillars_tools::cluster::Outbox;
 use pillars_tools::encoded;
 use std::collections::VecDeque;
 
 /// The number of recent round trips that are remembered.
-const SAMPLES: usize = 8;
+const SAMPLES: usize = 16;
 
 /// The timeout as a multiple of the shortest recent round trip. The shortest is used because a round trip that has
 /// needed a second attempt says nothing about the network.
@@ -22,97 +23,104 @@ const MARGIN: f64 = 5.0;
 #[derive(Clone, Debug, Default)]
 pub(super) struct RoundTrips(VecDeque<f64>);
 
-/// The timer of one message that has not been answered.
+/// A message that has not been answered: when it was first sent, and when to repeat it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct RetransmissionTimer {
-    first_sent: f64,
-    first_timeout: f64,
-    timeout: f64,
-    due: f64,
+pub(super) struct Unanswered {
+    sent: f64,
+    retransmission: Retransmission,
 }
 
 encoded! { struct RoundTrips(VecDeque<f64>) }
-encoded! { struct RetransmissionTimer { first_sent, first_timeout, timeout, due } }
+encoded! { struct Unanswered { sent, retransmission } }
 
 impl RoundTrips {
-    /// Starts the timer of a message. Its timeout is at least `shortest`, and `initial` before the first measurement.
-    pub fn start_timer(&self, now: f64, shortest: f64, initial: f64) -> RetransmissionTimer {
-        let quickest = self.0.iter().copied().reduce(f64::min);
-        let timeout = quickest.map_or(initial, |time| MARGIN * time).max(shortest);
-        RetransmissionTimer { first_sent: now, first_timeout: timeout, timeout, due: now + timeout }
-    }
-
-    /// Measures the round trip of a message that has just been answered.
-    pub fn record_answer(&mut self, timer: RetransmissionTimer, now: f64) {
+    /// Measures the round trip of a message that has just been answered. `heartbeat` is the length of a tick.
+    pub fn record(&mut self, message: Unanswered, now: f64, heartbeat: f64) {
         if self.0.len() == SAMPLES {
             self.0.pop_front();
         }
         // Without this bound, an outage would make the next timeouts as long as the outage itself.
-        self.0.push_back((now - timer.first_sent).min(timer.first_timeout));
-    }
-}
-
-impl RetransmissionTimer {
-    /// Whether the message is overdue. If it is, the timer starts again with twice the timeout, which may grow to `longest`.
-    fn expires(&mut self, now: f64, longest: f64) -> bool {
-        let is_overdue = now >= self.due;
-        if is_overdue {
-            self.timeout = (2.0 * self.timeout).min(longest).max(self.first_timeout);
-            self.due = now + self.timeout;
-        }
-        is_overdue
+        let timeout = message.retransmission.timeout as f64 * heartbeat;
+        self.0.push_back((now - message.sent).min(timeout));
     }
 }
 
 impl MultiPaxos {
-    /// Whether to ask for decisions, when a heartbeat says that the leader has executed this many slots. The heartbeat
-    /// may have overtaken the latest decisions, so they get some time to arrive.
-    pub(super) fn are_decisions_overdue(&mut self, executed: u64, now: f64) -> bool {
-        let applied = self.store.applied();
-        if let Some((slots, timer)) = self.missing
-            && applied < slots
-        {
-            return now >= timer.due;
-        }
-
-        let timer = self.forwarding_times.start_timer(now, self.heartbeat, self.timeout);
-        self.missing = (applied < executed).then_some((executed, timer));
-        false
+    /// A message that has just been sent. Before the first measurement, it is repeated after an election timeout.
+    pub(super) fn unanswered(&self, round_trips: &RoundTrips, now: f64) -> Unanswered {
+        let shortest = round_trips.0.iter().copied().reduce(f64::min);
+        let timeout = shortest.map_or(self.timeout, |time| MARGIN * time);
+        let ticks = (timeout / self.heartbeat).ceil().max(1.0);
+        Unanswered { sent: now, retransmission: Retransmission::after(ticks as u64) }
     }
 
-    /// Stops the timer of a forwarded call that has been decided. Its round trip is measured now and not when the call
-    /// is executed, because that wait depends on earlier slots, whose decisions may have been lost.
-    pub(super) fn stop_forwarding(&mut self, command: Command, out: &Outbox<Self>) {
+    /// Stops repeating a forwarded call that has been decided. Its round trip is measured now and not when the call is
+    /// executed, because that wait depends on earlier slots, whose decisions may have been lost.
+    pub(super) fn stops_forwarding(&mut self, command: Command, out: &Outbox<Self>) {
         if let Command::Call { node, number, .. } = command
             && node == out.node()
-            && let Some(timer) = self.waiting.get_mut(&number).and_then(|it| it.timer.take())
+            && let Some(waiting) = self.waiting.get_mut(&number)
+            && let Some(forwarded) = waiting.forwarded.take()
         {
-            self.forwarding_times.record_answer(timer, out.now());
+            self.forwarding_times.record(forwarded, out.now(), self.heartbeat);
         }
     }
 
-    /// Repeats the oldest proposals or forwarded calls that are overdue, because they may have been lost.
+    pub(super) fn forgets_expired_calls(&mut self, out: &Outbox<Self>) {
+        self.waiting.retain(|_, waiting| !out.has_expired(waiting.request));
+    }
+
+    /// Counts a tick, and repeats what is overdue, because it may have been lost.
     pub(super) fn resend_overdue(&mut self, out: &mut Outbox<Self>) {
-        let (now, longest) = (out.now(), self.timeout);
-        if let Role::Leader(Leadership { ballot, open, .. }) = &mut self.role {
-            let overdue = open.iter_mut().filter_map(|(slot, (command, votes, timer))| {
-                timer.expires(now, longest).then_some((*slot, *command, votes))
-            });
-            for (slot, command, votes) in overdue.take(BATCH) {
-                for to in (0..out.nodes()).filter(|to| !votes.contains(to)) {
-                    out.send(to, Accept { ballot: *ballot, slot, command });
-                }
-            }
+        self.forgets_expired_calls(out);
+        if let Role::Leader(leadership) = &mut self.role {
+            leadership.resend_proposals(out);
         } else if let Some(leader) = self.leader {
-            let overdue = self.waiting.iter_mut().filter_map(|(number, waiting)| {
-                let is_overdue = waiting.timer.as_mut().is_some_and(|it| it.expires(now, longest));
-                is_overdue.then_some((*number, waiting.call))
-            });
-            for (number, call) in overdue.take(BATCH) {
-                out.send(
-                    leader,
-                    Forward { command: Command::Call { node: out.node(), number, call } },
-                );
+            self.resend_calls(leader, out);
+            self.ask_for_decisions(leader, out);
+        }
+    }
+
+    fn resend_calls(&mut self, leader: usize, out: &mut Outbox<Self>) {
+        let mut commands = vec![];
+        for (&number, waiting) in &mut self.waiting {
+            if waiting.forwarded.as_mut().is_some_and(|it| it.retransmission.tick()) {
+                commands.push(Command::Call { node: out.node(), number, call: waiting.call });
+            }
+        }
+        if !commands.is_empty() {
+            out.send(leader, Forward { commands });
+        }
+    }
+
+    /// Asks for the decisions that this node is missing. They may only have been overtaken, so they get some time to arrive.
+    fn ask_for_decisions(&mut self, leader: usize, out: &mut Outbox<Self>) {
+        let applied = self.store.applied();
+        if self.missing.is_none_or(|(decided, _)| applied >= decided) {
+            let Unanswered { retransmission, .. } =
+                self.unanswered(&self.forwarding_times, out.now());
+            self.missing = (applied < self.decided).then_some((self.decided, retransmission));
+        }
+        if self.missing.as_mut().is_some_and(|(_, retransmission)| retransmission.tick()) {
+            out.send(leader, Lacks { from: applied });
+        }
+    }
+}
+
+impl Leadership {
+    /// Sends each replica the overdue proposals that it has not accepted.
+    fn resend_proposals(&mut self, out: &mut Outbox<MultiPaxos>) {
+        let mut overdue = vec![];
+        for (&slot, proposal) in &mut self.open {
+            if proposal.unanswered.retransmission.tick() {
+                overdue.push((slot, &*proposal));
+            }
+        }
+        for to in 0..out.nodes() {
+            let unanswered = overdue.iter().filter(|(_, it)| !it.votes.contains(&to));
+            let slots: Vec<_> = unanswered.map(|(slot, it)| (*slot, it.command)).collect();
+            if !slots.is_empty() {
+                out.send(to, Accept { ballot: self.ballot, slots });
             }
         }
     }
