@@ -87,6 +87,14 @@ fn waiting_clients_measure_the_availability_that_a_fixed_rate_gives() {
 }
 
 #[test]
+fn no_unsent_request_counts_as_answered_while_nothing_is() {
+    for timeout in [90.0, 200.0, 300.0] {
+        let results = abd(&three().partition(&[&[0], &[1], &[2]], 300.0..700.0).timeout(timeout));
+        assert_eq!(results.during(300.0..690.0).share("answered").mean, 0.0, "{timeout}");
+    }
+}
+
+#[test]
 fn slow_responses_that_hold_clients_up_give_a_warning() {
     let slow = three()
         .service(Distribution::deterministic(0.5))

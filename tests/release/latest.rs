@@ -12,7 +12,8 @@ use std::process::Command;
 const RELEASE: &str = "70ca1fa2";
 
 /// The notebooks and cells with a claim that rested on a warning, or on a result that has been corrected since.
-const FAILING: &[(&str, &str)] = &[("01-queueing", "claims-opening")];
+const FAILING: &[(&str, &str)] =
+    &[("01-queueing", "claims-opening"), ("12c-published-experiments", "claims-shedding")];
 
 /// Unpacks the release's folder `notebooks` into a scratch folder of this name.
 fn notebooks_of_release(name: &str) -> PathBuf {

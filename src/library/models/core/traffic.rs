@@ -59,6 +59,8 @@ pub struct Traffic {
     pub judges_reads: bool,
     /// Whether clients wait for a response before they send their next request.
     pub is_closed: bool,
+    /// Whether it comes from a bare history, whose faults are unknown.
+    pub is_observed: bool,
     /// The time at which a broken invariant has ended the run, and its name.
     pub broken: Option<(f64, String)>,
     pub frames: Vec<Frame>,

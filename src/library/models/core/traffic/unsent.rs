@@ -109,21 +109,27 @@ impl Traffic {
                 is_outage &= request.latency().is_none();
                 continue;
             }
-            let before = at.checked_sub(1).map_or(f64::NEG_INFINITY, |at| requests[at].first_sent);
+            let before = at.checked_sub(1).map(|at| requests[at]);
+            let since = before.map_or(f64::NEG_INFINITY, |it| it.first_sent);
             is_outage |=
-                self.faults.iter().any(|(during, _)| (before..wait.end).contains(&during.start));
+                self.faults.iter().any(|(during, _)| (since..wait.end).contains(&during.start));
+            // A history does not know its faults, so there a second failure in a row shows the outage.
+            is_outage |= self.is_observed && before.is_some_and(|it| it.latency().is_none());
 
             // A request that was lost by chance says nothing about the next ones. An outage lasts until its fault
             // ends, or else until some time during the last wait.
             let next = requests.get(at + 1).copied();
-            let ends =
-                self.faults.iter().map(|(during, _)| during.end).filter(|end| wait.contains(end));
+            let until_next = wait.start..next.map_or(wait.end, |it| it.first_sent);
+            let ends = self.faults.iter().map(|(during, _)| during.end);
+            let end = ends.filter(|end| until_next.contains(end)).reduce(f64::max);
             let change = match (next, is_outage) {
                 // In a history, a new client may take the place of one that has timed out.
                 (None, false) if wait.end < self.until => wait.end,
                 (_, false) => wait.start,
-                (Some(_), true) => ends.reduce(f64::max).unwrap_or(wait.start.midpoint(wait.end)),
-                (None, true) => ends.reduce(f64::max).unwrap_or(wait.end),
+                (Some(_), true) if !self.is_observed => {
+                    end.unwrap_or(wait.start.midpoint(wait.end)).min(wait.end)
+                }
+                (_, true) => end.unwrap_or(wait.end),
             };
             let rate = 1.0 / usual_gap;
             unsent.push(Unsent { during: wait.start..change, rate, like: request });

@@ -14,7 +14,7 @@ use std::fmt::{Display, Write as _};
 /// What clients can observe. Each counts as a node of its own.
 #[inline(never)]
 pub fn observed<O: Workload>(history: &History<O::Call, O::Reply>) -> Traffic {
-    with_stale(history, O::stale_operations(history))
+    Traffic { is_observed: true, ..with_stale(history, O::stale_operations(history)) }
 }
 
 /// The same, given the indexes of the stale reads, if the object defines them.
