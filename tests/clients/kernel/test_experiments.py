@@ -110,10 +110,10 @@ def test_it_shows_what_it_says_and_only_the_overloaded_queue_has_a_doubt(tmp_pat
     said = outputs_in(GUIDE.read_text("utf-8"))
     assert len(said) == 4 and outputs_of(cells, said) == said
 
-    overloaded = blocks("Warnings about estimates")[0].strip()
+    overloaded, accepted = (it.strip() for it in blocks("Warnings about estimates"))
     assert [cell.source for cell in cells if "? " in shown(cell, "text/plain")] == [overloaded]
     without_figure = {cell.source for cell in cells[1:-1] if "<figure" not in shown(cell)}
-    assert without_figure == {*said, blocks("Two designs")[0].strip(), overloaded}
+    assert without_figure == {*said, blocks("Two designs")[0].strip(), overloaded, accepted}
 
 
 @pytest.mark.run

@@ -53,15 +53,18 @@ impl Definitions {
                 && path.rsplit("::").next().is_some_and(|it| LIBRARY_CODE.contains(&it))
         };
         let is_keeper = |word: &str| {
-            ["dyn", "fn"].contains(&word)
+            word == "dyn"
                 || LIBRARY_CODE.contains(&word)
                     && self.own_type(word).is_none_or(|it| it.item.kind == Kind::Import)
         };
+        let has = |wanted: &str| self.has_part(type_name, &|word| word == wanted);
         let is_named_code = type_name.contains('{');
         has_word(type_name, "dyn")
             || has_word(type_name, "fn") && !is_named_code
             || paths(type_name).any(is_of_library)
             || self.has_part(type_name, &is_keeper)
+            // The words of a layout include those of a `const fn` that gives the length of an array.
+            || has("fn") && !has("const")
     }
 
     /// Whether a type may contain one that the user has defined or added.

@@ -34,6 +34,8 @@ pub mod cell {
         safe fn pillars_whole(cell: &mut dyn FnMut());
         safe fn pillars_run(body: &mut dyn FnMut() -> Result<(), (String, Place)>);
         safe fn pillars_tick();
+        safe fn pillars_statement(reads: &'static str, binds: &'static str, changes: &'static str);
+        safe fn pillars_enter(is_function: bool, given: &'static str) -> Box<dyn Any>;
         fn pillars_redirect(closure: *mut usize, words: usize);
         safe fn pillars_block_on(future: Pin<&mut dyn Future<Output = ()>>);
         safe fn pillars_resident(
@@ -75,6 +77,21 @@ pub mod cell {
 
     pub fn tick() {
         pillars_tick();
+    }
+
+    pub mod provenance {
+        pub enum Scope {
+            Block,
+            Function,
+        }
+
+        pub fn statement(reads: &'static str, binds: &'static str, changes: &'static str) {
+            super::pillars_statement(reads, binds, changes);
+        }
+
+        pub fn enter(scope: Scope, given: &'static str) -> impl Sized {
+            super::pillars_enter(matches!(scope, Scope::Function), given)
+        }
     }
 
     pub fn block_on<F: Future>(future: F) -> F::Output {

@@ -50,7 +50,9 @@ fn formulas(charts: &[Chart]) -> Option<String> {
         let is_joined = charts.iter().any(|chart| chart.joins_dots);
         return Some(format!("Lines{}: formula. ", if is_joined { " without dots" } else { "" }));
     }
-    let names = BTreeSet::from_iter(formulas.iter().map(|line| format!("“{}”", line.name)));
+    let unexplained = formulas.iter().filter(|line| !line.name.contains("formula"));
+    let names = BTreeSet::from_iter(unexplained.map(|line| format!("“{}”", line.name)));
+    names.first()?;
     let lines = if names.len() == 1 { "Line" } else { "Lines" };
     Some(format!("{lines} {}: formula. ", Vec::from_iter(names).join(", ")))
 }

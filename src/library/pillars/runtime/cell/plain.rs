@@ -2,6 +2,7 @@
 //! this library's metadata. Some cells need that because the library's dependencies implement traits for standard
 //! types, which can make type inference ambiguous. The calling side is `src/kernel/engine/plain/library.rs`.
 
+use super::provenance::{self, Scope};
 use super::{Failure, Place};
 use crate::display::{self, Bundle};
 use pillars_ipc::Message;
@@ -22,6 +23,16 @@ pub fn pillars_run(body: &mut dyn FnMut() -> Result<(), (String, Place)>) {
 #[unsafe(no_mangle)]
 pub fn pillars_tick() {
     super::tick();
+}
+
+#[unsafe(no_mangle)]
+pub fn pillars_statement(reads: &'static str, binds: &'static str, changes: &'static str) {
+    provenance::statement(reads, binds, changes);
+}
+
+#[unsafe(no_mangle)]
+pub fn pillars_enter(is_function: bool, given: &'static str) -> Box<dyn Any> {
+    Box::new(provenance::enter(if is_function { Scope::Function } else { Scope::Block }, given))
 }
 
 /// # Safety
