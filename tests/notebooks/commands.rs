@@ -63,7 +63,7 @@ fn a_sweep_in_parts_gives_the_bytes_of_one_run() {
         "const SEED: u64 = 7; let most = 0.0;",
         "let wait = sweep(\"load\", &[0.1, 0.3, 0.5, 0.7, 0.9]).measured(\"simulated\", |rho| \
          Queue::mm1(rho, 1.0).simulate(Trials::new(4, 1000).seed(SEED)).wait);",
-        "let most = wait.at(\"simulated\", 0.9);",
+        "let (most, _) = with_doubts(|| wait.at(\"simulated\", 0.9));",
         "claim(\"one waits longest at the highest load\", most > wait.at(\"simulated\", 0.1));",
         "wait.chart(\"mean wait\")",
         "let twice = sweep(\"factor\", &[2.0]).measured(\"of the longest\", |factor| \
@@ -154,20 +154,13 @@ fn saved_points_are_reused_until_a_file_that_they_rest_on_changes() {
     write("table.csv", "n\n1\n");
     let run = |more: &[&str]| {
         let mut program = pillars();
-        program.current_dir(&dir).args([
-            "run",
-            "sweep.ipynb",
-            "--parts",
-            "parts",
-            "--output-dir",
-            "ran",
-        ]);
+        program.current_dir(&dir).args(["run", "sweep.ipynb", "--parts", "parts"]);
         let ran = program.args(more).output().unwrap();
         assert!(ran.status.success(), "{}", shown(&ran));
         shown(&ran) + &std::fs::read_to_string(dir.join("ran/sweep.ipynb")).unwrap_or_default()
     };
     let expect = |words: [&str; 2]| {
-        let said = run(&[]);
+        let said = run(&["--output-dir", "ran"]);
         assert!(words.iter().all(|it| said.contains(it)), "{words:?} in {said}");
     };
     run(&["--index", "0", "--of", "2"]);

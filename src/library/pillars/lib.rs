@@ -103,6 +103,9 @@ mod hashing;
 #[path = "runtime/inputs.rs"]
 mod inputs;
 #[cfg(unix)]
+#[path = "runtime/own_files.rs"]
+mod own_files;
+#[cfg(unix)]
 #[doc(hidden)]
 #[path = "runtime/print_macros.rs"]
 pub mod print_macros;

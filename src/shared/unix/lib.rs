@@ -106,6 +106,13 @@ pub fn make_executable(path: &Path) -> io::Result<()> {
     made.or_else(|error| if is_one() { Ok(()) } else { Err(error) })
 }
 
+/// Whether this process may change a file, or the entries of a folder.
+pub fn is_writable(path: &Path) -> bool {
+    let name = std::ffi::CString::new(path.as_os_str().as_encoded_bytes());
+    // SAFETY: `access` only reads the string, which ends with a zero.
+    name.is_ok_and(|name| unsafe { libc::access(name.as_ptr(), libc::W_OK) } == 0)
+}
+
 /// A file's device, inode, length and time of change. Unlike the time of modification, no program can set the latter.
 pub type FileVersion = (u64, u64, u64, i64, i64);
 

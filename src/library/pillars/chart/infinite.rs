@@ -1,16 +1,8 @@
 //! Infinite values, which are drawn as arrows at the top of the plot.
 
-use super::figure::{Canvas, Failure};
-use super::placing::Area;
-use super::series::Look;
-use super::{Chart, Gap, Kind, Point, Series, shapes};
+use super::{Chart, Gap, Kind, Point, Series};
 use crate::text::some_of;
 use pillars_models::tools::sim::Estimate;
-use plotters::coord::Shift;
-use plotters::prelude::DrawingArea;
-
-/// The length of an arrow, and the least distance between two of one series.
-const ARROW: i32 = 30;
 
 impl Chart {
     /// Gives the infinite values of lines arrows too, and a sentence in the caption. A formula's pole is only a gap.
@@ -53,24 +45,4 @@ pub fn sentence(chart: &Chart, series: &Series) -> Option<String> {
         format!("“{}” is infinite at {}, as the arrows at the top show.", series.name, some_of(xs))
     };
     Some(chart.why_infinite.map_or_else(own, str::to_owned))
-}
-
-/// Draws the arrows, in a row for each series. `pixel` gives the place of an x.
-pub fn draw<DB: Canvas>(
-    area: &DrawingArea<DB, Shift>,
-    chart: &Chart,
-    inside: &Area,
-    pixel: &dyn Fn(f64) -> i32,
-) -> Result<(), Failure<DB>> {
-    let all = chart.series.iter().map(|series| marked(chart, series)).zip(Look::all(chart));
-    for (row, (xs, look)) in (0..).zip(all.filter(|(xs, _)| !xs.is_empty())) {
-        let tip = inside.top + row * ARROW;
-        let mut places: Vec<i32> = xs.iter().map(|x| pixel(*x)).collect();
-        places.sort_unstable();
-        places.dedup_by(|next, kept| *next - *kept < ARROW);
-        for x in places {
-            shapes::arrow(area, x, (tip + ARROW, tip), look.colour)?;
-        }
-    }
-    Ok(())
 }

@@ -7,7 +7,7 @@ use super::placing::{Area, Dot, Places, side_by_side};
 use super::scale::{Scale, off_scale};
 use super::tips::{Tip, Tips};
 use super::values::{self, Bar};
-use super::{Chart, Kind, Point, Series, periods, shapes};
+use super::{Chart, Kind, Point, Series, infinite, periods, shapes};
 use pillars_models::tools::number::{label, thousands};
 use plotters::coord::Shift;
 use plotters::element::DashedPathElement;
@@ -18,6 +18,8 @@ use plotters::style::text_anchor::{HPos, Pos, VPos};
 const STROKE: u32 = 5;
 /// The width of the fourth line, which is solid like the first.
 const THIN: u32 = 3;
+/// The length of the arrow of an infinite value, and the least distance between two of one series.
+const INFINITE: i32 = 30;
 /// The width of a mark with its outline.
 const MARK: i32 = 22;
 /// The distance between the edge of the plot and a dot that lies off the scale.
@@ -70,7 +72,7 @@ pub fn draw<DB: Canvas>(
         }
     }
     super::areas::name_areas(area, chart, &inside, &place)?;
-    super::infinite::draw(area, chart, &inside, &pixel)?;
+    arrows(area, chart, &inside, &pixel)?;
     for (i, series) in of_kind(Kind::Histogram) {
         for bar in series.points.iter().filter(|bar| bar.y > 0.0) {
             let corner = |x, y| plot.map_coordinate(&(x, y));
@@ -130,6 +132,27 @@ pub fn draw<DB: Canvas>(
     periods::label_narrow(area, &inside, (&chart.periods, &shown), pixel)?;
     draw_dots(area, chart, &inside, &place, &mut tips)?;
     Ok(tips.done())
+}
+
+/// Draws the arrows of infinite values, in a row for each series. `pixel` gives the place of an x.
+fn arrows<DB: Canvas>(
+    area: &DrawingArea<DB, Shift>,
+    chart: &Chart,
+    inside: &Area,
+    pixel: &dyn Fn(f64) -> i32,
+) -> Result<(), Failure<DB>> {
+    let all =
+        chart.series.iter().map(|series| infinite::marked(chart, series)).zip(Look::all(chart));
+    for (row, (xs, look)) in (0..).zip(all.filter(|(xs, _)| !xs.is_empty())) {
+        let tip = inside.top + row * INFINITE;
+        let mut places: Vec<i32> = xs.iter().map(|x| pixel(*x)).collect();
+        places.sort_unstable();
+        places.dedup_by(|next, kept| *next - *kept < INFINITE);
+        for x in places {
+            shapes::arrow(area, x, (tip + INFINITE, tip), look.colour)?;
+        }
+    }
+    Ok(())
 }
 
 /// Draws the series of dots with their error bars.

@@ -1,7 +1,7 @@
 //! Columns of numbers in Parquet files, in which the parts of a sweep are stored. The *converter*, the program of
 //! `src/library/parquet`, knows the format.
 
-use crate::effects::unnoticed;
+use crate::own_files::unnoticed;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::error::Error;

@@ -43,7 +43,7 @@ pub(crate) fn update() -> bool {
     let _paused = crate::allocator::paused(true);
     let mut builds = lock();
     for file in std::mem::take(&mut builds.awaited) {
-        let Ok(text) = crate::effects::unnoticed(|| std::fs::read_to_string(&file)) else {
+        let Ok(text) = crate::own_files::unnoticed(|| std::fs::read_to_string(&file)) else {
             continue;
         };
         if text.is_empty() {
@@ -69,7 +69,7 @@ impl Builds {
         // SAFETY: the library's initialisers are the user's code, which is trusted like the code of a cell.
         let loaded = unsafe { pillars_unix::load(&path.to_string_lossy()) }?;
         if !self.images.contains_key(path)
-            && let Some(image) = crate::effects::unnoticed(|| Image::of(path))
+            && let Some(image) = crate::own_files::unnoticed(|| Image::of(path))
         {
             self.redirect(&image);
             self.images.insert(path.to_owned(), image);

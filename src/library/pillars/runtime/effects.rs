@@ -5,8 +5,8 @@
 
 #![cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "only Linux has the stand-ins"))]
 
+use crate::own_files::unnoticed;
 use pillars_ipc::{Message, Originals};
-use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering::Relaxed};
@@ -33,11 +33,6 @@ struct Runs {
     allowed: Option<Vec<u64>>,
 }
 
-thread_local! {
-    /// Whether this thread uses a file of the kernel's own.
-    static IS_OWN: Cell<bool> = const { Cell::new(false) };
-}
-
 /// Begins to watch all code in this process, C libraries too.
 #[cfg(target_os = "linux")]
 pub(crate) fn watch() {
@@ -51,7 +46,7 @@ pub(crate) fn watch() {
     }
 
     fn report(effect: Effect) {
-        if IS_OWN.get() || std::process::id() != PROCESS.load(Relaxed) {
+        if crate::own_files::are_in_use() || std::process::id() != PROCESS.load(Relaxed) {
             return;
         }
         let _paused = crate::allocator::paused(true);
@@ -122,12 +117,4 @@ pub(crate) fn draws() {
 /// Whether that has happened since the last call.
 pub(crate) fn has_drawn() -> bool {
     HAS_DRAWN.swap(false, Relaxed)
-}
-
-/// Uses files on which no result of a cell depends.
-pub(crate) fn unnoticed<T>(work: impl FnOnce() -> T) -> T {
-    let before = IS_OWN.replace(true);
-    let result = work();
-    IS_OWN.set(before);
-    result
 }

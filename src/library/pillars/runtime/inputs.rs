@@ -6,7 +6,7 @@
 
 #![cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "only Linux notices reads"))]
 
-use crate::effects::unnoticed;
+use crate::own_files::unnoticed;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher as _};
 use std::io::{self, BufRead as _, BufReader};
