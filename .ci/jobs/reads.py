@@ -90,7 +90,8 @@ READS: dict[str, Reads] = {
     **dict.fromkeys(["test_outdated_slides", "test_ties"], LECTURES),
     **dict.fromkeys(["test_book", "test_book_touch", "test_lecturer", "test_tools", "test_wheel"], PRODUCT),
     **dict.fromkeys(["test_course_site", "test_old_addresses", "test_secrets"], PRODUCT),
-    **dict.fromkeys(["test_course_archive", "test_earlier_copies", "test_title_slides"], (*LECTURES, *SHARED)),
+    **dict.fromkeys(["test_course_archive", "test_title_slides"], (*LECTURES, *SHARED)),
+    "test_earlier_copies": (*LECTURES, *SHARED, "tests/release/stored/*"),
     "test_update": (*LECTURES, *SHARED),
     "test_stored": (*OUTPUTS, "publishing", "chapters", "guides", "tests/release/stored/*"),
     # tests/clients/systems

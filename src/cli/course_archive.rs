@@ -4,6 +4,7 @@
 //! the web, so nothing in it is believed before it has been checked.
 
 mod contents;
+mod edition;
 mod manifest;
 mod packed;
 #[cfg(test)]
@@ -21,18 +22,25 @@ use serde_json::Value;
 
 use crate::notebook::lectures;
 use contents::{Contents, Limits};
+pub use edition::Edition;
 
 /// `course_archive.py` has the same limits, so that the lecturer is the first to learn that her course is too large.
 const LIMITS: Limits = Limits { files: 5_000, packed: 100_000_000, unpacked: 250_000_000 };
 
-/// The files for the students' copy, by their relative paths with `/`. No path is hidden, leads out of the copy or
-/// collides with another.
-pub fn read(source: &Path) -> Result<BTreeMap<String, Vec<u8>>> {
+#[derive(Debug, PartialEq)]
+pub struct Course {
+    /// The files for the students' copy, by their relative paths with `/`. No path is hidden, leads out of the copy or
+    /// collides with another.
+    pub files: BTreeMap<String, Vec<u8>>,
+    pub edition: Edition,
+}
+
+pub fn read(source: &Path) -> Result<Course> {
     read_within(source, LIMITS)
         .map_err(|error| anyhow!("cannot use {}: {error:#}", source.display()))
 }
 
-fn read_within(source: &Path, limits: Limits) -> Result<BTreeMap<String, Vec<u8>>> {
+fn read_within(source: &Path, limits: Limits) -> Result<Course> {
     let Ok(kind) = fs::metadata(source) else {
         bail!(
             "it does not exist or cannot be read; name a course's folder, or the course.zip from its site"
@@ -48,7 +56,7 @@ fn read_within(source: &Path, limits: Limits) -> Result<BTreeMap<String, Vec<u8>
     } else {
         read_course(source, &mut contents)?;
     }
-    Ok(contents.into_files())
+    Ok(Course { edition: contents.edition.clone(), files: contents.into_files() })
 }
 
 /// Reads the lecturer's own folder, and says which of her files are left out.
@@ -58,6 +66,7 @@ fn read_course(folder: &Path, contents: &mut Contents) -> Result<()> {
         let content = BASE64_STANDARD.decode(encoded.as_str().unwrap_or_default())?;
         contents.add(name, content.as_slice())?;
     }
+    contents.edition = Edition::from_json(&answer["edition"]);
     for remark in answer["remarks"].as_array().into_iter().flatten().filter_map(Value::as_str) {
         told!("{remark}");
     }

@@ -31,7 +31,12 @@ const CYCLES: [&str; 12] = [
 fn modules_import_each_other_in_no_new_cycle() {
     let mut found = BTreeSet::new();
     let models = pillars_prebuild::MODELS.map(|it| it.replace("pillars-", "src/library/models/"));
-    let others = ["src/kernel/engine", "src/library/models/request", "src/library/pillars"];
+    let others = [
+        "src/kernel/engine",
+        "src/library/models/request",
+        "src/library/pillars",
+        "src/cli/update",
+    ];
     for folder in models.iter().map(String::as_str).chain(others) {
         let graph = graph(folder);
         for module in graph.keys() {

@@ -11,7 +11,7 @@ use pillars_prebuild::source_root;
 use crate::commands::update::announce;
 use crate::files::{hint, write_whole};
 use crate::update::folder::Folder;
-use crate::update::offer::{Edition, Offer, beside, deck_paths};
+use crate::update::offer::{Form, Offer, beside, deck_paths};
 use crate::update::record::{self, Record, Source};
 
 /// Copy the chapters without their results, for VS Code, GitHub and other viewers
@@ -68,10 +68,9 @@ pub struct Count {
 
 impl Chapters {
     pub fn run(self) -> Result<ExitCode> {
-        let edition =
-            if self.with_results { Edition::WithResults } else { Edition::WithoutResults };
+        let form = if self.with_results { Form::WithResults } else { Form::WithoutResults };
         let folder = std::path::absolute(&self.folder)?;
-        let Count { copied, kept } = copy_with(&originals()?, &folder, edition, self.solutions)?;
+        let Count { copied, kept } = copy_with(&originals()?, &folder, form, self.solutions)?;
         told!("notebooks copied to {}: {copied}", folder.display());
         if kept > 0 {
             told!(
@@ -104,31 +103,25 @@ pub fn originals() -> Result<PathBuf> {
 
 /// The chapters in the form that an existing copy has them.
 pub fn offer_for(folder: &Folder, originals: &Path) -> Result<Offer> {
-    let edition =
-        if folder.has("spoilers") { Edition::WithoutResults } else { Edition::WithResults };
+    let form = if folder.has("spoilers") { Form::WithoutResults } else { Form::WithResults };
     // A lecturer may hand out the solved steps one by one, so a copy gets corrections only for those that it has.
     let is_withheld = |name: &str| Solutions::None.leaves_out(name) && !folder.has(name);
-    Offer::chapters(originals, edition, is_withheld)
+    Offer::chapters(originals, form, is_withheld)
 }
 
 /// Copies the files that do not exist yet, so that the reader's changes are kept.
-pub fn copy(originals: &Path, folder: &Path, edition: Edition) -> Result<Count> {
-    copy_with(originals, folder, edition, Solutions::None)
+pub fn copy(originals: &Path, folder: &Path, form: Form) -> Result<Count> {
+    copy_with(originals, folder, form, Solutions::None)
 }
 
-fn copy_with(
-    originals: &Path,
-    folder: &Path,
-    edition: Edition,
-    solutions: Solutions,
-) -> Result<Count> {
+fn copy_with(originals: &Path, folder: &Path, form: Form, solutions: Solutions) -> Result<Count> {
     if is_below(folder, originals) {
         bail!(
             "{} is inside the folder from which the chapters are copied: choose another folder",
             folder.display()
         );
     }
-    let offer = Offer::chapters(originals, edition, |name| solutions.leaves_out(name))?;
+    let offer = Offer::chapters(originals, form, |name| solutions.leaves_out(name))?;
     copy_missing(&offer, &Folder::new(folder)).map_err(|error| {
         let hint = error.downcast_ref().map_or("", hint);
         anyhow!("cannot copy the chapters to {}: {error:#}{hint}", folder.display())
@@ -164,12 +157,16 @@ fn copy_missing(offer: &Offer, folder: &Folder) -> Result<Count> {
 
     let mut count = Count { copied: 0, kept: kept.len() };
     for (path, offered) in missing {
-        let fresh = offered.fresh(offer.edition)?;
+        let fresh = offered.fresh(offer.form)?;
         for (name, text) in &fresh.spoilers {
             write_if_missing(folder, &beside(path, name), text.as_bytes())?;
         }
+        fresh
+            .base
+            .iter()
+            .try_for_each(|base| write_if_missing(folder, &base.path(), &base.bytes))?;
         write_if_missing(folder, path, &fresh.bytes)?;
-        record.files.insert(path.clone(), offered.entry(fresh.version));
+        record.files.insert(path.clone(), offered.entry(fresh, record.files.get(path)));
         count.copied += usize::from(is_notebook(path));
     }
     if before.is_some_and(|before| before != record) {
@@ -222,9 +219,9 @@ mod tests {
         fs::create_dir(&mine).unwrap();
         fs::write(mine.join("01.ipynb"), "changed").unwrap();
         // Results cannot be taken out of a notebook that cannot be read.
-        assert!(copy(&own, &mine, Edition::WithoutResults).is_err());
+        assert!(copy(&own, &mine, Form::WithoutResults).is_err());
         assert!(!mine.join("slides").exists());
-        copy(&own, &mine, Edition::WithResults).unwrap();
+        copy(&own, &mine, Form::WithResults).unwrap();
         let read = |file: &str| fs::read_to_string(mine.join(file)).ok();
         let there = ["01.ipynb", "02.ipynb", "data/one.json", "exercises"].map(read);
         assert_eq!(there, [Some("changed".into()), Some("new".into()), Some("new".into()), None]);

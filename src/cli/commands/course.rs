@@ -17,8 +17,8 @@ use clap::Args;
 use crate::commands::update::announce;
 use crate::files::hint;
 use crate::update::folder::Folder;
-use crate::update::lecturer::{FIRST, README, SCRIPT, TEMPLATES};
-use crate::update::offer::{Edition, Offered};
+use crate::update::lecturer::{FIRST, ID, README, SCRIPT, TEMPLATES, new_id};
+use crate::update::offer::{Form, Offered};
 use crate::update::record::{self, Record};
 use pin::{Origin, Pin};
 pub use pinned::{Pinned, advice_on_pin};
@@ -204,6 +204,7 @@ impl New {
                 _ => files.push(File::copy_of(origin, path, text)),
             }
         }
+        files.extend((!folder.join(ID).exists()).then(|| File::new(ID, new_id())));
         files.extend(chosen::files(&self.chapters, folder)?);
         Ok(files)
     }
@@ -214,14 +215,18 @@ fn write_and_record(root: &Path, files: Vec<File>) -> Result<()> {
     let folder = Folder::new(root);
     let before = Record::read(&folder)?;
     let mut record = before.clone();
-    for file in files {
+    for mut file in files {
+        let offered = file.origin.as_ref().map(|origin| Offered::new(origin, file.content.clone()));
+        let fresh = offered.as_ref().map(|offered| offered.fresh(Form::Original)).transpose()?;
+        fresh.inspect(|fresh| file.content.clone_from(&fresh.bytes));
         let is_written = write_if_missing(root, &file).map_err(|error| {
             anyhow!("cannot write {}: {error}{}", root.join(&file.name).display(), hint(&error))
         })?;
-        if let Some(origin) = file.origin.filter(|_| is_written) {
-            let offered = Offered::new(&origin, file.content);
-            let entry = offered.entry(offered.fresh(Edition::Original)?.version);
-            record.files.insert(file.name.to_string_lossy().into_owned(), entry);
+        if let Some((offered, fresh)) = offered.as_ref().zip(fresh).filter(|_| is_written) {
+            fresh.base.iter().try_for_each(|base| folder.write(&base.path(), &base.bytes))?;
+            let path = file.name.to_string_lossy().into_owned();
+            let entry = offered.entry(fresh, record.files.get(&path));
+            record.files.insert(path, entry);
         }
     }
     if record != before {

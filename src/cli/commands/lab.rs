@@ -15,7 +15,7 @@ use crate::setup::kernel_spec::{self, Owner, Selection};
 use crate::setup::{jupyterlab, python, trust};
 use crate::shell::for_shell;
 use crate::update::folder::Folder;
-use crate::update::offer::Edition;
+use crate::update::offer::Form;
 use crate::update::record::{Record, Source};
 
 /// What `--help` prints below the options.
@@ -133,7 +133,7 @@ impl Lab {
         };
         // The copy of a lecturer's course has the chapters that she has chosen.
         if !Record::read(&Folder::new(&folder)).is_ok_and(|it| it.source == Source::Course) {
-            chapters::copy(&originals, &folder, Edition::WithResults)?;
+            chapters::copy(&originals, &folder, Form::WithResults)?;
         }
         Ok(folder)
     }

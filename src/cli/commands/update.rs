@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use anyhow::{Result, bail, ensure};
+use anyhow::{Result, anyhow, bail, ensure};
 use clap::Args;
 
 use crate::commands::chapters::{self, originals};
@@ -17,15 +17,27 @@ use crate::update::folder::Folder;
 use crate::update::offer::Offer;
 use crate::update::plan::Plan;
 use crate::update::record::{self, Record, Source};
-use crate::update::{lecturer, report, undo};
+use crate::update::{lecturer, obsolete, planner, renames, report, undo};
 
 /// What `--help` prints below the options.
 const DETAILS: &str = r#"In a student's copy:
   If you have edited a cell that was also corrected, your text stays in effect,
   and the new version is shown below it. If an exercise was replaced or removed,
-  your answer moves with its task to a section at the end of the notebook. An
-  output that may be out of date is marked as stale. The report names every such
-  case.
+  your answer moves with its task to a section at the end of the notebook, and
+  it comes back if the exercise does. An output that may be out of date is
+  marked as stale. The report names every such case, and lists the added,
+  removed and moved cells by their sections.
+
+  Cells are recognised by their ids, their texts and their neighbours, so the
+  ids may be lost on either side. If it is not certain below which task one of
+  your answers belongs, your notebook stays as it is, and the new version is
+  put beside it as NAME.new.ipynb. Your work follows a notebook that was renamed
+  or moved. A new cell follows its section if you have moved that, and stays out
+  if you have deleted it.
+
+  Each notebook names the version that it was made from, and the folder
+  .pillars-origin has the text of that version. So if you save an open notebook
+  over an update, or restore a checkpoint, just run the update again.
 
   In a clone, your work is in files that `git pull` would overwrite. Move your
   work to a copy once, and use that copy from then on:
@@ -55,6 +67,11 @@ In a lecturer's course:
   an exercise that Pillars has replaced or removed
       The new version takes effect. Yours moves to a private section at the end
       of the notebook.
+  a new worked solution to an exercise that you have edited or added to
+      It gets the tag `private`. Remove that tag to publish it.
+
+  A notebook that cannot be merged gets its new version in the folder "drafts".
+  Commit .pillars-origin.json, .pillars-origin and .pillars-course-id.
 
 What --from takes from a course:
   Students receive the notebooks with their saved outputs and decks, but without
@@ -68,6 +85,11 @@ What --from takes from a course:
   solved. `pillars book --help` has the whole rule, and Pillars lists what it
   has left out.
 
+  A copy refuses an archive of another course, which it tells by the file
+  .pillars-course-id. It also refuses an older edition, which it tells by the
+  course's latest commit. A course without an id is known by its title and its
+  cells, and one that is not in git has no editions.
+
   An archive may contain up to 5,000 files, and may take up to 100 MB packed or
   250 MB unpacked.
 
@@ -76,9 +98,9 @@ Backups and failures:
   updates. Git ignores that folder, and you can delete it when you no longer
   need --undo.
 
-  An update does not follow symbolic links. If it cannot read or write a file,
-  it skips and names that file, and ends with exit status 1. If an update is
-  interrupted, run it again."#;
+  An update does not follow symbolic links. If it cannot read, write or merge a
+  file, it skips and names that file, and ends with exit status 1. If an update
+  is interrupted, run it again."#;
 
 /// Merge the newest chapters, or a lecturer's course, into a copy, and keep your changes
 ///
@@ -117,7 +139,7 @@ impl Update {
         let mut offer = self.offer(&folder, &record)?;
         let command = self.command(&folder);
         if self.check {
-            let notice = report::notice(&Plan::make(&folder, &offer, &record)?, &command);
+            let notice = report::notice(&planner::plan(&folder, &offer, &record)?, &command);
             notice.inspect(|line| println!("{line}"));
             return Ok(ExitCode::SUCCESS);
         }
@@ -130,12 +152,16 @@ impl Update {
             offer = self.offer(&folder, &record)?;
         }
 
-        let plan = Plan::make(&folder, &offer, &record)?;
+        if !self.dry_run {
+            Backup::remove_unfinished(&folder);
+        }
+
+        let plan = planner::plan(&folder, &offer, &record)?;
         let backup = Backup::next(&folder);
-        let obsolete = report::obsolete(&folder, &offer, &record, &originals()?);
+        let obsolete = obsolete::find(&folder, offer.source, &record, &plan, &originals()?);
         let lines = report::lines(&plan, &obsolete, &backup);
         if !self.dry_run {
-            carry_out(&plan, &backup, &lines)?;
+            backup.apply(&plan, &(lines.join("\n") + "\n"))?;
         }
         lines.iter().for_each(|line| println!("{line}"));
         println!("{}", self.conclusion(&plan, &backup));
@@ -164,7 +190,11 @@ impl Update {
             "{} is a lecturer's own course, or inside one: name another folder for the students' copy",
             folder.root().display()
         );
-        Ok(Offer::course(course_archive::read(from)?))
+        let offer = Offer::course(course_archive::read(from)?);
+        let admitted =
+            record.edition.admit(&offer.edition, || renames::continues(folder, &offer, record));
+        admitted.map_err(|why| anyhow!("cannot use {}: {why}", from.display()))?;
+        Ok(offer)
     }
 
     fn command(&self, folder: &Folder) -> String {
@@ -184,7 +214,8 @@ impl Update {
             )
         } else if plan.is_empty() {
             format!("nothing else in {name} needs an update")
-        } else if plan.visible().all(|(_, change)| change.old.is_none()) {
+        } else if plan.skipped.is_empty() && plan.visible().all(|(_, change)| change.from.is_none())
+        {
             format!("the notebooks are in {name}: `pillars lab {}` opens them", for_shell(root))
         } else {
             format!(
@@ -194,14 +225,6 @@ impl Update {
             )
         }
     }
-}
-
-fn carry_out(plan: &Plan, backup: &Backup<'_>, report: &[String]) -> Result<()> {
-    if !plan.is_empty() {
-        return backup.apply(plan, &(report.join("\n") + "\n"));
-    }
-    // A copy without a record may be up to date. Then it only gets one, and there is nothing to undo.
-    plan.changes.iter().try_for_each(|(path, change)| backup.folder.write(path, &change.new))
 }
 
 fn take_back(folder: &Folder) -> Result<ExitCode> {
@@ -291,7 +314,7 @@ pub fn announce(named: &Path) {
         let mut offer = own_offer(&folder, &record).ok()?;
         // A file that is missing is no news: the user may have deleted it, or have taken only a chapter or two.
         offer.files.retain(|path, _| folder.has(path));
-        let plan = Plan::make(&folder, &offer, &record).ok()?;
+        let plan = planner::plan(&folder, &offer, &record).ok()?;
         report::notice(&plan, &format!("pillars update {}", for_shell(folder.root())))
     };
     notice().inspect(|line| told!("{line}"));

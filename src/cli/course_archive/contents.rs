@@ -5,6 +5,8 @@ use std::io::Read;
 
 use anyhow::{Result, anyhow, bail, ensure};
 
+use super::edition::Edition;
+
 pub const ASK_AGAIN: &str = "ask your lecturer for the course.zip that Pillars makes";
 pub const DOWNLOAD_AGAIN: &str = "download the archive again";
 
@@ -22,6 +24,7 @@ pub struct Limits {
 
 pub struct Contents {
     pub limits: Limits,
+    pub edition: Edition,
     files: BTreeMap<String, Vec<u8>>,
     size: u64,
     /// Each file and each folder as it was first spelt, by its path in lower case.
@@ -30,7 +33,13 @@ pub struct Contents {
 
 impl Contents {
     pub fn new(limits: Limits) -> Self {
-        Self { limits, files: BTreeMap::new(), size: 0, spellings: BTreeMap::new() }
+        Self {
+            limits,
+            edition: Edition::default(),
+            files: BTreeMap::new(),
+            size: 0,
+            spellings: BTreeMap::new(),
+        }
     }
 
     /// Reads a file, but stops at the limit, whatever size the archive has announced.

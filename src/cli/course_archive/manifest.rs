@@ -1,4 +1,4 @@
-//! The file that marks a course archive. It has the version of the format, and the SHA-256 hash of each other file.
+//! The file that marks a course archive. It has the version of the format, the edition, and the SHA-256 hash of each other file.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -9,6 +9,7 @@ use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 
 use super::contents::{Contents, DOWNLOAD_AGAIN, check_path};
+use super::edition::Edition;
 
 pub const NAME: &str = "pillars-course.json";
 const VERSION: u64 = 1;
@@ -17,6 +18,7 @@ const LARGEST: u64 = 4_000_000;
 
 pub struct Manifest {
     hashes: BTreeMap<String, String>,
+    edition: Edition,
 }
 
 impl Manifest {
@@ -38,7 +40,7 @@ impl Manifest {
             return Err(damaged());
         }
         hashes.keys().try_for_each(|path| check_path(path))?;
-        Ok(Self { hashes })
+        Ok(Self { hashes, edition: Edition::from_json(&fields["edition"]) })
     }
 
     pub fn paths(&self) -> impl Iterator<Item = &str> {
@@ -49,9 +51,10 @@ impl Manifest {
         self.hashes.contains_key(path)
     }
 
-    /// A student may have worked in the unpacked archive. If her answers passed for the lecturer's text, the next update
-    /// would replace them.
-    pub fn verify(&self, contents: &Contents) -> Result<()> {
+    /// Checks the files, and gives them their edition. A student may have worked in the unpacked archive. If her answers
+    /// passed for the lecturer's text, the next update would replace them.
+    pub fn verify(&self, contents: &mut Contents) -> Result<()> {
+        contents.edition = self.edition.clone();
         for (path, expected) in &self.hashes {
             let content = contents
                 .get(path)

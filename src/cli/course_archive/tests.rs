@@ -8,6 +8,14 @@ use zip::write::SimpleFileOptions;
 use super::*;
 use crate::setup::{python, tools};
 
+fn read(source: &Path) -> Result<Files> {
+    Ok(super::read(source)?.files)
+}
+
+fn read_within(source: &Path, limits: Limits) -> Result<Files> {
+    Ok(super::read_within(source, limits)?.files)
+}
+
 type Files = BTreeMap<String, Vec<u8>>;
 
 const COURSE: [(&str, &str); 2] = [("01-größe.ipynb", "a lecture"), ("shared/ring.rs", "code")];
@@ -203,8 +211,8 @@ fn a_course_reads_the_same_from_its_root_its_notebooks_and_its_archive() {
     assert_eq!(read(&course.path().join("notebooks")).unwrap(), found);
 
     const WRITE: &str = "from pathlib import Path
-from pillars_kernel.lectures.course_archive import course_in, write_archive
-write_archive(course_in(Path()), Path('course.zip'))";
+from pillars_kernel.lectures.course_archive import write_archive
+write_archive(Path(), Path('course.zip'))";
     let mut python = Command::new(python::find().unwrap().program);
     python.env("PYTHONPATH", tools::python_code(&pillars_prebuild::source_root().unwrap()));
     assert!(python.args(["-Bc", WRITE]).current_dir(&course).status().unwrap().success());

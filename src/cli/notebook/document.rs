@@ -76,6 +76,11 @@ impl Document {
         &self.root
     }
 
+    /// The whole notebook, to change.
+    pub fn root_mut(&mut self) -> &mut Value {
+        &mut self.root
+    }
+
     /// Another content for the same file.
     pub fn with_root(&self, root: Value) -> Self {
         Self { path: self.path.clone(), variables: vec![], root, text: self.text.clone() }

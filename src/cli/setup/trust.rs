@@ -14,7 +14,8 @@ use serde_json::json;
 use crate::commands::chapters;
 use crate::notebook::session::RuntimeDir;
 use crate::setup::jupyterlab;
-use crate::update::{backup, stale};
+use crate::update::folder::BACKUPS;
+use crate::update::stale;
 
 /// What `sha256sum notebooks/*.ipynb` prints. In a checkout, readers edit those very files.
 const DIGESTS: &str = include_str!("chapters.sha256");
@@ -88,7 +89,7 @@ fn backups_of(notebook: &Path, folder: &Path) -> Vec<String> {
     let mut backups = vec![];
     for root in notebook.ancestors().skip(1).take_while(|root| root.starts_with(top)) {
         let name = notebook.strip_prefix(root).unwrap_or(notebook);
-        let updates = fs::read_dir(root.join(backup::FOLDER)).into_iter().flatten().flatten();
+        let updates = fs::read_dir(root.join(BACKUPS)).into_iter().flatten().flatten();
         let files = updates.map(|update| update.path().join("old").join(name));
         backups.extend(files.filter(|it| it.is_file()).filter_map(|it| Some(it.to_str()?.into())));
     }

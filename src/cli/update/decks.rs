@@ -4,9 +4,12 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use super::cells::{self, free_id};
-use super::fingerprint::{Version, id, plain_text, short_hash, source};
-use super::report::Finding;
+use super::cell::{by_id, free_id, plain_text, short_hash, source, text_hash};
+use super::cells::{self, Purpose};
+use super::finding::Finding;
+use super::fingerprint::{Fingerprint, Version};
+use super::markdown::headings;
+use super::sides::Sides;
 
 /// How the comment begins with which `pillars slides --confirm` ends a deck.
 const CONFIRMATION: &str = "<!-- Confirmed by `pillars";
@@ -28,13 +31,14 @@ impl Deck {
         let comment = start.and_then(|at| Some(at..at + text[at..].find("-->")? + "-->".len()));
         let confirmation = comment.map(|range| text.drain(range).collect()).unwrap_or_default();
 
-        let lines: Vec<&str> = text.split_inclusive('\n').collect();
-        let is_heading = |line: &str| line.starts_with("# ") || line.starts_with("## ");
+        let starts = headings(&text)
+            .into_iter()
+            .filter(|heading| heading.level <= 2)
+            .map(|heading| heading.at);
+        let mut bounds = Vec::from_iter([0].into_iter().chain(starts).chain([text.len()]));
+        bounds.dedup();
         let mut taken = BTreeSet::new();
-        let slides = lines.chunk_by(|_, next| !is_heading(next)).map(|lines| {
-            let id = free_id(&short_hash(lines[0].trim().as_bytes(), 8), &mut taken);
-            json!({ "cell_type": "markdown", "id": id, "metadata": {}, "source": lines.concat() })
-        });
+        let slides = bounds.windows(2).map(|ends| slide(&text[ends[0]..ends[1]], &mut taken));
         Some(Self { slides: slides.collect(), confirmation })
     }
 
@@ -49,18 +53,45 @@ impl Deck {
     }
 }
 
+fn slide(text: &str, taken: &mut BTreeSet<String>) -> Value {
+    let id =
+        free_id(&short_hash(text.lines().next().unwrap_or_default().trim().as_bytes(), 8), taken);
+    json!({ "cell_type": "markdown", "id": id, "metadata": {}, "source": text })
+}
+
+/// A record of format 1 has a fingerprint for every line that looks like a heading, even in code or in a comment. This joins
+/// those that are the parts of one of the slides.
+fn rejoin(base: &mut Vec<Fingerprint>, whole: &Value) {
+    let lines = Vec::from_iter(source(whole).split_inclusive('\n'));
+    let parts = lines.chunk_by(|_, next| !next.starts_with("# ") && !next.starts_with("## "));
+    let parts =
+        Vec::from_iter(parts.map(|lines| text_hash(&slide(&lines.concat(), &mut BTreeSet::new()))));
+    let are_its_parts =
+        |prints: &[Fingerprint]| prints.iter().map(|print| &print.texts[0]).eq(&parts);
+    if parts.len() > 1
+        && let Some(at) = base.windows(parts.len()).position(are_its_parts)
+    {
+        base.splice(at..at + parts.len(), [Fingerprint::of_cell(whole)]);
+    }
+}
+
 /// The merged deck, or `None` if it is simply theirs.
-pub fn merge(base: &Version, ours: &Deck, theirs: &Deck) -> (Option<String>, Vec<Finding>) {
-    let mut found = vec![];
-    let slides = cells::merge(base, &ours.slides, &theirs.slides, &mut found);
-    let heading = |finding: &Finding| {
-        let mut all = ours.slides.iter().chain(&theirs.slides);
-        let slide = all.find(|slide| Some(id(slide)) == finding.cell())?;
-        Some(Finding::Slide(
-            source(slide).lines().next()?.trim_start_matches(['#', ' ']).to_owned(),
-        ))
-    };
-    let findings = found.iter().filter_map(heading).collect();
+pub fn merge(base: Version, ours: &Deck, theirs: &Deck) -> (Option<String>, Vec<Finding>) {
+    let mut base = base.with_texts_from([&ours.slides, &theirs.slides]).cells().to_vec();
+    ours.slides.iter().chain(&theirs.slides).for_each(|slide| rejoin(&mut base, slide));
+
+    let mut findings = vec![];
+    let sides = Sides::new(base, ours.slides.clone(), &theirs.slides, &[]);
+    let slides = cells::merge(&sides, Purpose::Student, &mut findings);
+    let (mine, offered) = (by_id(&sides.ours), by_id(&theirs.slides));
+    for finding in &mut findings {
+        if let Finding::Cell(_, named) = finding {
+            let id = named.id.take().unwrap_or_default();
+            let text = mine.get(&*id).or(offered.get(&*id)).map_or("", |slide| source(slide));
+            named.opening =
+                text.lines().next().unwrap_or_default().trim_start_matches(['#', ' ']).to_owned();
+        }
+    }
     if slides == theirs.slides {
         return (None, findings);
     }

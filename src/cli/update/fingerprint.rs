@@ -1,14 +1,13 @@
-//! Short hashes that stand for a version of a file, so that the version itself need not be kept.
+//! What a merge needs to know about a version of a file. Outputs are not part of it, because running a cell is no edit.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
 use anyhow::{Context as _, Error, Result};
-use pillars_prebuild::hex;
 use serde_json::Value;
-use sha2::{Digest as _, Sha256};
 
+use super::cell::{EARLIER, NEW_VERSION, id, plain_text, short_hash, source, text_hash};
 use super::settings;
 use crate::notebook::document::has_tag;
 
@@ -21,21 +20,29 @@ pub enum Kind {
     /// A code cell with the tag `exercise`.
     Answer,
     Other,
+    /// A cell that an update has written or set aside.
+    Note,
 }
 
-const LETTERS: [(Kind, &str); 3] = [(Kind::Markdown, "m"), (Kind::Answer, "a"), (Kind::Other, "o")];
+const LETTERS: [(Kind, &str); 4] =
+    [(Kind::Markdown, "m"), (Kind::Answer, "a"), (Kind::Other, "o"), (Kind::Note, "n")];
 
 impl Kind {
     pub fn of(cell: &Value) -> Self {
         match cell["cell_type"].as_str() {
+            _ if has_tag(cell, EARLIER) || has_tag(cell, NEW_VERSION) => Self::Note,
             Some("markdown") => Self::Markdown,
             Some("code") if has_tag(cell, "exercise") => Self::Answer,
             _ => Self::Other,
         }
     }
+
+    pub const fn is_code(self) -> bool {
+        matches!(self, Self::Answer | Self::Other)
+    }
 }
 
-/// Stands for a cell, a slide or a whole file. Outputs are not part of it, because running a cell is no edit.
+/// Stands for a cell, a slide or a whole file.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Fingerprint {
     pub id: String,
@@ -44,6 +51,8 @@ pub struct Fingerprint {
     pub texts: Vec<String>,
     /// A hash for each entry of the metadata.
     pub settings: Vec<String>,
+    /// The text itself. The history, a journal and a record of format 1 have only the hashes.
+    pub source: Option<String>,
 }
 
 impl Fingerprint {
@@ -53,14 +62,34 @@ impl Fingerprint {
             kind: Kind::of(cell),
             texts: vec![text_hash(cell)],
             settings: settings::hashes(&cell["metadata"]),
+            source: Some(source(cell).to_owned()),
         }
+    }
+
+    pub fn of_cells(cells: &[Value]) -> Vec<Self> {
+        cells.iter().map(Self::of_cell).collect()
+    }
+
+    /// The text, which is empty if it is unknown.
+    pub fn text(&self) -> &str {
+        self.source.as_deref().unwrap_or_default()
     }
 
     pub fn has_text_of(&self, cell: &Value) -> bool {
         self.texts.contains(&text_hash(cell))
     }
+
+    /// Whether a cell has something of the user's that this version of it lacks.
+    pub fn is_edited_in(&self, cell: &Value) -> bool {
+        !self.has_text_of(cell) || settings::is_edited(&self.settings, &cell["metadata"])
+    }
 }
 
+pub fn by_id(prints: &[Fingerprint]) -> BTreeMap<&str, &Fingerprint> {
+    prints.iter().map(|print| (print.id.as_str(), print)).collect()
+}
+
+/// The hashes, without the text.
 impl fmt::Display for Fingerprint {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let letter = LETTERS.iter().find(|(kind, _)| *kind == self.kind).map_or("", |it| it.1);
@@ -78,7 +107,7 @@ impl FromStr for Fingerprint {
         let (id, letter, texts) = (next()?, next()?, next()?);
         let kind = LETTERS.iter().find(|it| it.1 == letter).context("a fingerprint has no kind")?.0;
         let texts = texts.split('/').map(str::to_owned).collect();
-        Ok(Self { id, kind, texts, settings: words.collect() })
+        Ok(Self { id, kind, texts, settings: words.collect(), source: None })
     }
 }
 
@@ -105,31 +134,45 @@ impl Version {
         self.0.first().map_or(&[], |head| &head.settings)
     }
 
-    pub fn without(&self, ids: &BTreeSet<String>) -> Self {
-        Self(self.0.iter().filter(|it| !ids.contains(&it.id)).cloned().collect())
+    /// Takes each unknown text from a cell that has the same hash.
+    pub fn with_texts_from(mut self, sides: [&[Value]; 2]) -> Self {
+        if self.cells().iter().any(|print| print.source.is_none()) {
+            let cells = sides.into_iter().flatten();
+            let known: BTreeMap<_, _> = cells.map(|cell| (text_hash(cell), source(cell))).collect();
+            for print in self.0.iter_mut().filter(|print| print.source.is_none()) {
+                print.source = print.texts.iter().find_map(|it| Some((*known.get(it)?).to_owned()));
+            }
+        }
+        self
+    }
+
+    /// Whether both have the same cells in the same order, whatever their ids and metadata.
+    pub fn has_texts_of(&self, other: &Self) -> bool {
+        let mut pairs = self.cells().iter().zip(other.cells());
+        self.0.len() == other.0.len()
+            && pairs.all(|(own, other)| own.texts.contains(&other.texts[0]))
+    }
+
+    pub fn hashes_to_json(&self) -> Value {
+        self.0.iter().map(ToString::to_string).collect()
+    }
+
+    pub fn from_hashes(list: &Value) -> Result<Self> {
+        let prints = list.as_array().context("the fingerprints are missing")?.iter();
+        let prints =
+            prints.map(|print| print.as_str().context("a fingerprint is no text")?.parse());
+        prints.collect::<Result<_>>().map(Self)
     }
 }
 
 fn whole(text: String, settings: Vec<String>) -> Fingerprint {
-    Fingerprint { id: WHOLE.to_owned(), kind: Kind::Other, texts: vec![text], settings }
-}
-
-pub fn id(cell: &Value) -> &str {
-    cell["id"].as_str().unwrap_or_default()
-}
-
-pub fn source(cell: &Value) -> &str {
-    cell["source"].as_str().unwrap_or_default()
-}
-
-/// The hash of all that a user writes in a cell. Editors change line ends and final spaces unasked.
-pub fn text_hash(cell: &Value) -> String {
-    let kind = cell["cell_type"].as_str().unwrap_or_default();
-    let mut text = format!("{kind}\n{}", source(cell).replace("\r\n", "\n").trim_end());
-    if cell["attachments"].as_object().is_some_and(|pictures| !pictures.is_empty()) {
-        text += &settings::canonical(&cell["attachments"]);
+    Fingerprint {
+        id: WHOLE.to_owned(),
+        kind: Kind::Other,
+        texts: vec![text],
+        settings,
+        source: None,
     }
-    short_hash(text.as_bytes(), 12)
 }
 
 /// The hash of a file, whichever line ends it was saved with, and with or without a byte order mark.
@@ -138,12 +181,4 @@ fn content_hash(bytes: &[u8]) -> String {
         Ok(text) => short_hash(plain_text(text).as_bytes(), 16),
         Err(_) => short_hash(bytes, 16),
     }
-}
-
-pub fn plain_text(text: &str) -> String {
-    text.trim_start_matches('\u{feff}').replace("\r\n", "\n")
-}
-
-pub fn short_hash(bytes: &[u8], digits: usize) -> String {
-    hex(&Sha256::digest(bytes)[..digits / 2])
 }

@@ -8,6 +8,9 @@ use anyhow::{Result, anyhow, bail, ensure};
 
 use crate::files::{hint, write_whole};
 
+/// The subfolder with the backups of updates.
+pub const BACKUPS: &str = ".pillars-updates";
+
 pub struct Folder(PathBuf);
 
 impl Folder {
@@ -47,6 +50,32 @@ impl Folder {
             }
         }
         Ok(place)
+    }
+
+    /// Fails unless a file can be created, replaced or moved away.
+    pub fn check_writable(&self, path: &str) -> Result<()> {
+        let place = self.place(path)?;
+        let parent = place.ancestors().skip(1).find(|it| it.exists());
+        for path in [place.as_path()].into_iter().chain(parent) {
+            // Root may write anything, but should not.
+            let Ok(found) = path.metadata() else { continue };
+            let is_writable = !found.permissions().readonly()
+                && (found.is_file() || pillars_unix::is_writable(path));
+            ensure!(is_writable, "{} is read-only: make it writable", path.display());
+        }
+        Ok(())
+    }
+
+    /// The paths `a.word.ipynb`, `a.word-2.ipynb` and so on, for other versions of `a.ipynb`.
+    pub fn variants(path: &str, word: &str) -> impl Iterator<Item = String> {
+        let (stem, extension) = path.rsplit_once('.').unwrap_or((path, ""));
+        let numbers = [String::new()].into_iter().chain((2..).map(|number| format!("-{number}")));
+        numbers.map(move |number| format!("{stem}.{word}{number}.{extension}"))
+    }
+
+    /// The first of those paths that no file has.
+    pub fn unused(&self, path: &str, word: &str) -> String {
+        Self::variants(path, word).find(|path| !self.has(path)).unwrap_or_default()
     }
 
     pub fn read(&self, path: &str) -> Result<Option<Vec<u8>>> {

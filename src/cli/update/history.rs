@@ -68,11 +68,10 @@ impl History {
         Ok(history)
     }
 
-    /// The version from which these cells most probably come.
-    pub fn closest(&self, name: &str, metadata: &Value, cells: &[Value]) -> Option<Version> {
+    /// The version from which ours most probably comes.
+    pub fn closest(&self, name: &str, ours: &Version) -> Option<Version> {
         let file = self.0.get(name)?;
-        let ours = Version::of_cells(metadata, cells);
-        let texts = texts_of(&ours);
+        let texts = texts_of(ours);
         let ids: BTreeMap<&str, &Fingerprint> =
             ours.0.iter().map(|it| (it.id.as_str(), it)).collect();
 

@@ -5,17 +5,21 @@ use std::path::Path;
 
 use anyhow::Result;
 
+use super::cells::Purpose;
 use super::fingerprint::Version;
 use super::folder::Folder;
 use super::history::SHIPPED;
 use super::notebook::{self, is_notebook};
-use super::offer::{Edition, Offer, Offered, beside, deck_of, deck_paths, file_names};
+use super::offer::{Form, Offer, Offered, beside, deck_of, deck_paths, file_names};
 use super::record::{Record, Source};
+use crate::course_archive::Edition;
 
 pub const NOTEBOOKS: &str = "notebooks/";
 pub const SCRIPT: &str = "publish.py";
 pub const README: &str = "README.md";
 pub const FIRST: &str = "notebooks/00-first.ipynb";
+/// The file with the id by which students' copies tell this course from others. `edition.py` reads it.
+pub const ID: &str = ".pillars-course-id";
 const MANUAL: &str = "PUBLISHING.md";
 
 macro_rules! template {
@@ -33,6 +37,10 @@ pub const TEMPLATES: [(&str, &str, &str); 6] = [
     template!(".github/workflows/nightly.yml", "nightly.yml"),
     template!(FIRST, "first.ipynb"),
 ];
+
+pub fn new_id() -> String {
+    format!("{}\n", uuid::Uuid::new_v4())
+}
 
 pub fn is_course(folder: &Path) -> bool {
     let has = |name: &str| folder.join(name).is_file();
@@ -75,7 +83,16 @@ pub fn offer(folder: &Folder, record: &Record, originals: &Path) -> Result<Offer
     let files = names.into_iter().map(|(path, name)| Ok((path, Offered::read(originals, &name)?)));
     let mut files: BTreeMap<_, _> = files.collect::<Result<_>>()?;
     files.extend(TEMPLATES.into_iter().filter_map(|it| template(folder, record, it)));
-    Ok(Offer { source: Source::Pillars, edition: Edition::Original, files })
+    if !folder.has(ID) {
+        files.insert(ID.to_owned(), Offered::new("course/id", new_id()));
+    }
+    Ok(Offer {
+        source: Source::Pillars,
+        form: Form::Original,
+        purpose: Purpose::Lecturer,
+        edition: Edition::default(),
+        files,
+    })
 }
 
 fn template(
@@ -108,7 +125,9 @@ fn chapters(folder: &Folder, record: &Record, originals: &Path) -> Vec<(String, 
         guesses.into_iter().flatten().find(is_chapter).map(str::to_owned)
     };
     let (mut chapters, mut others) = (vec![], vec![]);
-    for path in folder.notebooks(NOTEBOOKS) {
+    // An update puts a version that it cannot merge among the drafts.
+    for path in folder.notebooks(NOTEBOOKS).into_iter().filter(|path| !path.ends_with(".new.ipynb"))
+    {
         match by_name(&path) {
             Some(name) => chapters.push((path, name)),
             None => others.push(path),

@@ -1,5 +1,6 @@
 //! The files that a source offers to a copy.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
@@ -7,12 +8,15 @@ use std::path::Path;
 use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 
-use super::cells::restore_ids;
+use super::bases::{STAMP, Stored};
+use super::cell::{give_ids, short_hash};
+use super::cells::Purpose;
 use super::decks::{Deck, is_deck};
-use super::fingerprint::{Version, short_hash};
+use super::fingerprint::Version;
 use super::notebook::{self, is_notebook};
 use super::record::{Entry, Source};
-use crate::notebook::document::Document;
+use crate::course_archive::{Course, Edition};
+use crate::notebook::document::{Document, WITH_IDS};
 use crate::notebook::spoilers::{self, Spoilers};
 
 /// The assignments contain their solutions, so lecturers copy them themselves. The configuration for lectures works only in
@@ -21,7 +25,7 @@ const LEFT_OUT: [&str; 4] = ["exercises", "slides", "broken", "lectures"];
 
 /// What a copy of a notebook contains.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Edition {
+pub enum Form {
     /// The notebook as it is, for a lecturer's repository.
     Original,
     /// Without execution counts, which would say that its cells have run.
@@ -32,6 +36,8 @@ pub enum Edition {
 
 pub struct Offer {
     pub source: Source,
+    pub form: Form,
+    pub purpose: Purpose,
     pub edition: Edition,
     /// By their paths in the copy.
     pub files: BTreeMap<String, Offered>,
@@ -41,6 +47,9 @@ pub struct Offered {
     /// Its name in the source.
     pub name: String,
     pub bytes: Vec<u8>,
+    /// The hash of these bytes.
+    pub origin: String,
+    fresh: OnceCell<Fresh>,
 }
 
 /// An offered file as a fresh copy has it.
@@ -48,6 +57,8 @@ pub struct Fresh {
     pub bytes: Vec<u8>,
     pub notebook: Option<Document>,
     pub version: Version,
+    /// What the copy keeps of a notebook or a deck.
+    pub base: Option<Stored>,
     /// The files that the notebook includes, by their paths from its folder.
     pub spoilers: Spoilers,
 }
@@ -56,30 +67,47 @@ impl Offer {
     /// Our chapters, without the solved steps for which `is_withheld` says so.
     pub fn chapters(
         originals: &Path,
-        edition: Edition,
+        form: Form,
         is_withheld: impl Fn(&str) -> bool,
     ) -> Result<Self> {
         let mut names = file_names(originals, "", &LEFT_OUT)?;
         names.retain(|name| !is_withheld(name));
-        if edition != Edition::WithoutResults {
+        if form != Form::WithoutResults {
             let notebooks = names.iter().filter(|name| is_notebook(name));
             names.extend(notebooks.flat_map(|name| deck_of(originals, name)).collect::<Vec<_>>());
         }
         let files =
             names.into_iter().map(|name| Ok((name.clone(), Offered::read(originals, &name)?)));
-        Ok(Self { source: Source::Pillars, edition, files: files.collect::<Result<_>>()? })
+        let files = files.collect::<Result<_>>()?;
+        Ok(Self {
+            source: Source::Pillars,
+            form,
+            purpose: Purpose::Student,
+            edition: Edition::default(),
+            files,
+        })
     }
 
     /// What a lecturer hands out. Her notebooks are made ready for students already.
-    pub fn course(files: BTreeMap<String, Vec<u8>>) -> Self {
-        let files = files.into_iter().map(|(name, bytes)| (name.clone(), Offered { name, bytes }));
-        Self { source: Source::Course, edition: Edition::Original, files: files.collect() }
+    pub fn course(Course { files, edition }: Course) -> Self {
+        let files = files
+            .into_iter()
+            .map(|(name, bytes)| (name.clone(), Offered::new(&name, bytes)))
+            .collect();
+        Self {
+            source: Source::Course,
+            form: Form::Original,
+            purpose: Purpose::Student,
+            edition,
+            files,
+        }
     }
 }
 
 impl Offered {
     pub fn new(name: &str, bytes: impl Into<Vec<u8>>) -> Self {
-        Self { name: name.to_owned(), bytes: bytes.into() }
+        let bytes = bytes.into();
+        Self { name: name.to_owned(), origin: origin(&bytes), bytes, fresh: OnceCell::new() }
     }
 
     pub fn read(originals: &Path, name: &str) -> Result<Self> {
@@ -90,52 +118,80 @@ impl Offered {
         ))
     }
 
-    pub fn entry(&self, base: Version) -> Entry {
-        Entry { name: self.name.clone(), origin: origin(&self.bytes), base }
-    }
-
-    pub fn fresh(&self, edition: Edition) -> Result<Fresh> {
-        let mut notebook =
-            match is_notebook(&self.name).then(|| notebook::parse(&self.name, &self.bytes)) {
-                Some(Ok(notebook)) => notebook,
-                // Results cannot be taken out of a notebook that cannot be read.
-                Some(Err(error)) if edition == Edition::WithoutResults => return Err(error),
-                _ => {
-                    let (bytes, version) =
-                        (self.bytes.clone(), version_of_file(&self.name, &self.bytes));
-                    return Ok(Fresh { bytes, notebook: None, version, spoilers: Spoilers::new() });
-                }
-            };
-
-        let mut spoilers = Spoilers::new();
-        if edition == Edition::WithoutResults {
-            spoilers = spoilers::conceal(notebook.cells_mut());
-        }
-        let bytes = if edition == Edition::Original {
-            self.bytes.clone()
-        } else {
-            as_not_run(&mut notebook, edition);
-            notebook.bytes()?
+    /// The file's entry in the record, once the copy has this version of it.
+    pub fn entry(&self, fresh: &Fresh, before: Option<&Entry>) -> Entry {
+        let entry = Entry { origin: self.origin.clone(), ..Entry::named(&self.name) };
+        let Some(base) = &fresh.base else {
+            return Entry { prints: fresh.version.clone(), ..entry };
         };
-        // Notebooks of format 4.4 and older have no ids.
-        restore_ids(&Version::default(), notebook.cells_mut(), &[]);
-        Ok(Fresh {
-            bytes,
-            version: notebook::version(&notebook),
-            notebook: Some(notebook),
-            spoilers,
-        })
+        let earlier =
+            before.filter(|_| fresh.notebook.is_some()).into_iter().flat_map(|it| &it.bases);
+        Entry {
+            bases: earlier.filter(|it| **it != base.name).chain([&base.name]).cloned().collect(),
+            ..entry
+        }
     }
+
+    /// The form must be the same in each call.
+    pub fn fresh(&self, form: Form) -> Result<&Fresh> {
+        if let Some(fresh) = self.fresh.get() {
+            return Ok(fresh);
+        }
+        let fresh = match is_notebook(&self.name).then(|| notebook::parse(&self.name, &self.bytes))
+        {
+            Some(Ok(notebook)) => fresh_notebook(notebook, form)?,
+            // Results cannot be taken out of a notebook that cannot be read.
+            Some(Err(error)) if form == Form::WithoutResults => return Err(error),
+            _ => {
+                let (bytes, version) =
+                    (self.bytes.clone(), version_of_file(&self.name, &self.bytes));
+                let base = (!version.cells().is_empty()).then(|| Stored::of(&version));
+                Fresh { bytes, notebook: None, version, base, spoilers: Spoilers::new() }
+            }
+        };
+        Ok(self.fresh.get_or_init(|| fresh))
+    }
+}
+
+fn fresh_notebook(mut notebook: Document, form: Form) -> Result<Fresh> {
+    let mut spoilers = Spoilers::new();
+    if form == Form::WithoutResults {
+        spoilers = spoilers::conceal(notebook.cells_mut());
+    }
+    if form != Form::Original {
+        as_not_run(&mut notebook, form);
+    }
+    give_ids(notebook.cells_mut());
+
+    let root = notebook.root_mut();
+    root["nbformat_minor"] = json!(root["nbformat_minor"].as_i64().max(Some(WITH_IDS)));
+    // A lecturer's notebook may have the stamp of her own copy.
+    root["metadata"].as_object_mut().map(|fields| fields.remove(STAMP));
+    let version = notebook::version(&notebook);
+    let base = Stored::of(&version);
+    notebook.root_mut()["metadata"][STAMP] = json!(base.name);
+    Ok(Fresh {
+        bytes: notebook.bytes()?,
+        notebook: Some(notebook),
+        version,
+        base: Some(base),
+        spoilers,
+    })
 }
 
 pub fn origin(bytes: &[u8]) -> String {
     short_hash(bytes, 32)
 }
 
-/// The version of a file that is no notebook.
+/// The version of a file. One that cannot be divided into cells or slides has only a hash.
 pub fn version_of_file(name: &str, bytes: &[u8]) -> Version {
-    let deck = is_deck(name).then(|| Deck::parse(bytes)).flatten();
-    deck.map_or_else(|| Version::of_file(bytes), |deck| deck.version())
+    let deck = || Some(Deck::parse(bytes).filter(|_| is_deck(name))?.version());
+    let cells = if is_notebook(name) {
+        notebook::parse(name, bytes).ok().map(|it| notebook::version(&it))
+    } else {
+        deck()
+    };
+    cells.unwrap_or_else(|| Version::of_file(bytes))
 }
 
 /// The path of a file that lies beside another one, or below its folder.
@@ -175,10 +231,10 @@ pub fn file_names(root: &Path, below: &str, left_out: &[&str]) -> Result<Vec<Str
     Ok(names)
 }
 
-fn as_not_run(notebook: &mut Document, edition: Edition) {
+fn as_not_run(notebook: &mut Document, form: Form) {
     for cell in notebook.cells_mut().iter_mut().filter(|cell| cell["cell_type"] == "code") {
         cell["execution_count"] = Value::Null;
-        if edition == Edition::WithoutResults {
+        if form == Form::WithoutResults {
             cell["outputs"] = json!([]);
         }
         let outputs = cell["outputs"].as_array_mut().into_iter().flatten();

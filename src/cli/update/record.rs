@@ -7,9 +7,11 @@ use serde_json::{Value, json};
 
 use super::fingerprint::Version;
 use super::folder::Folder;
+use crate::course_archive::Edition;
 
 pub const FILE: &str = ".pillars-origin.json";
-const FORMAT: u64 = 1;
+/// Format 1 has no `edition` and no `bases`.
+const FORMAT: u64 = 2;
 const PROGRAM: &str = env!("CARGO_PKG_VERSION");
 
 /// Where the newer versions of a copy come from.
@@ -24,19 +26,23 @@ pub enum Source {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Record {
     pub source: Source,
+    pub edition: Edition,
     /// The version of Pillars that has written the record.
     program: Option<String>,
     /// By their paths in the copy.
     pub files: BTreeMap<String, Entry>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Entry {
     /// The file's name in the source. A lecturer may have renamed her copy.
     pub name: String,
     /// The hash of the source's file, with its outputs. While that stays the same, there is nothing to merge.
     pub origin: String,
-    pub base: Version,
+    /// The hash of a file without cells. In format 1, a notebook or a deck has its fingerprints here.
+    pub prints: Version,
+    /// The names of the stored versions that a notebook has had, with the latest last. A deck has only that one.
+    pub bases: Vec<String>,
 }
 
 impl Record {
@@ -63,6 +69,7 @@ impl Record {
         let files = files.iter().map(|(path, entry)| Ok((path.clone(), Entry::from_json(entry)?)));
         Ok(Self {
             source: if root["source"] == "course" { Source::Course } else { Source::Pillars },
+            edition: Edition::from_json(&root["edition"]),
             program: root["pillars"].as_str().map(str::to_owned),
             files: files.collect::<Result<_>>().map_err(|_| damaged())?,
         })
@@ -83,6 +90,7 @@ impl Record {
             "version": FORMAT,
             "pillars": self.newer_program().unwrap_or(PROGRAM),
             "source": if self.source == Source::Course { "course" } else { "pillars" },
+            "edition": self.edition.to_json(),
             "files": Value::Object(files.collect()),
         });
         format!("{root:#}\n").into_bytes()
@@ -90,19 +98,26 @@ impl Record {
 }
 
 impl Entry {
-    pub fn to_json(&self) -> Value {
-        let base: Vec<String> = self.base.0.iter().map(ToString::to_string).collect();
-        json!({ "name": self.name, "origin": self.origin, "base": base })
+    pub fn named(name: &str) -> Self {
+        Self { name: name.to_owned(), ..Self::default() }
     }
 
-    pub fn from_json(entry: &Value) -> Result<Self> {
+    fn to_json(&self) -> Value {
+        json!({ "name": self.name, "origin": self.origin, "base": self.prints.hashes_to_json(), "bases": self.bases })
+    }
+
+    fn from_json(entry: &Value) -> Result<Self> {
         let text = |value: &Value| value.as_str().map(str::to_owned).context("a text is missing");
-        let prints = entry["base"].as_array().context("the base is missing")?;
-        let base = prints.iter().map(|print| text(print)?.parse()).collect::<Result<_>>()?;
         Ok(Self {
             name: text(&entry["name"])?,
             origin: text(&entry["origin"])?,
-            base: Version(base),
+            prints: Version::from_hashes(&entry["base"])?,
+            bases: entry["bases"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .map(text)
+                .collect::<Result<_>>()?,
         })
     }
 }

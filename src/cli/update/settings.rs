@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::fingerprint::short_hash;
+use super::cell::{STATE, canonical, short_hash};
 
 /// What is written when one merely folds, scrolls, runs or plays with a cell.
 const VIEW: [&str; 9] = [
@@ -16,7 +16,7 @@ const VIEW: [&str; 9] = [
     "trusted",
     "vscode",
     "papermill",
-    "pillars_state",
+    STATE,
 ];
 
 /// A hash has this many digits for the entry's key, followed by those for its value.
@@ -51,13 +51,6 @@ fn key_hash(key: Key<'_>) -> String {
 
 fn entry_hash(key: Key<'_>, value: &Value) -> String {
     key_hash(key) + &short_hash(canonical(value).as_bytes(), 6)
-}
-
-/// JSON in which the order of the fields does not matter.
-pub fn canonical(value: &Value) -> String {
-    let mut sorted = value.clone();
-    sorted.sort_all_objects();
-    sorted.to_string()
 }
 
 pub fn hashes(metadata: &Value) -> Vec<String> {

@@ -7,8 +7,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use super::cells::by_id;
-use super::fingerprint::{id, source, text_hash};
+use super::cell::{by_id, id, source, text_hash};
 
 const WARNING: &str =
     "This output may be stale: an update has changed code that it depends on. Run the cell again.";

@@ -57,6 +57,7 @@ class Course:
         with zipfile.ZipFile(self.target) as archive:
             files = {name: archive.read(name) for name in archive.namelist()}
         manifest = json.loads(files.pop("pillars-course.json"))
+        manifest.pop("edition")
         assert manifest == {"version": 1, "files": {name: hashlib.sha256(it).hexdigest() for name, it in files.items()}}
         assert [name for name, content in files.items() if b"SECRET" in content] == []
         return files

@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import sys
 
 import nbformat
 import pytest
@@ -53,7 +54,7 @@ def test_an_untouched_copy_becomes_a_fresh_one(tmp_path, fresh, commit):
     after = contents(copy)
     assert [name for name in fresh if after.get(name) != fresh[name]] == []
     assert before.keys() <= after.keys()
-    assert "both sides" not in said and "as stale" not in said
+    assert "changed on both sides" not in said and "as stale" not in said
     assert "is up to date" in update(copy)
 
 
@@ -115,7 +116,8 @@ def test_a_course_gets_the_corrections_of_its_own_chapters_only(tmp_path):
         ("notebooks/broken/05-quorums.json", shipped / "broken/05-quorums.json"),
         ("publish.py", ROOT / "src/cli/commands/course/publish.py"),
     ]:
-        assert (course / name).read_bytes() == original.read_bytes(), name
+        lines = (course / name).read_bytes().splitlines()
+        assert [line for line in lines if b'"pillars_base"' not in line] == original.read_bytes().splitlines(), name
     assert (course / "README.md").read_text() == "# course\n\n" + (
         ROOT / "src/cli/commands/course/README.md"
     ).read_text()
@@ -125,3 +127,56 @@ def test_a_course_gets_the_corrections_of_its_own_chapters_only(tmp_path):
     (course / "notebooks/slides/05-quorums.md").unlink()
     append(control, "sources", "\n- Ours.")
     assert "is up to date" in update(course / "notebooks")
+
+
+TOOLS = {
+    "nothing": [],
+    "nbstripout": [["nbstripout", "{}"]],
+    "jupytext": [["jupytext", "--to", "md", "-o", "{}.md", "{}"], ["jupytext", "--to", "ipynb", "-o", "{}", "{}.md"]],
+}
+
+
+@pytest.mark.other
+def test_chapters_merge_alike_whatever_the_lecturers_tools_do_to_the_ids(tmp_path):
+    """Between these two editions, most paragraphs were rewritten."""
+    # jupytext would change the JupyterLab of the other tests.
+    passes(sys.executable, "-m", "venv", tmp_path / "tools")
+    passes(tmp_path / "tools/bin/pip", "install", "jupytext==1.19.8", "nbstripout==0.9.2")
+    editions = [unpack("86bfbf12", "notebooks", tmp_path / "old"), ROOT / "notebooks"]
+    names, merged = ["01-queueing.ipynb", "05-quorums.ipynb", "06-cap.ipynb"], {}
+    for tool, commands in TOOLS.items():
+        hers, copy = tmp_path / tool / "notebooks", tmp_path / f"{tool}-copy"
+        hers.mkdir(parents=True)
+        for edition in editions:
+            for name in names:
+                shutil.copy(edition / name, hers)
+                for program, *words in commands:
+                    passes(tmp_path / "tools/bin" / program, *(word.format(name) for word in words), cwd=hers)
+            update(copy, "--from", hers.parent)
+            for name in names if edition == editions[0] else []:
+                with editing(copy / name) as cells:
+                    for number, cell in enumerate(it for it in cells if "exercise" in it["metadata"].get("tags", [])):
+                        cell["source"] = cell["source"].strip() + f"\n// Answer {number} is mine."
+        merged[tool] = [text.split() for name in names for text in texts(copy / name).values()]
+    assert merged["nbstripout"] == merged["nothing"]
+    assert merged["jupytext"] == merged["nothing"]
+
+
+@pytest.mark.run
+def test_a_copy_and_a_backup_of_format_1_still_work(tmp_path):
+    """tests/release/stored/README.md says how this copy was made."""
+    shutil.unpack_archive(ROOT / "tests/release/stored/copy.tar.xz", tmp_path, filter="data")
+    copy, week = tmp_path / "copy", tmp_path / "copy/week.ipynb"
+    before = contents(copy)
+    assert "is up to date" in update(copy, "--from", tmp_path / "2.zip")
+    assert json.loads((copy / ".pillars-origin.json").read_text())["version"] == 2
+    assert week.read_bytes() == before["week.ipynb"]
+
+    with editing(week) as cells:
+        cells.remove(next(cell for cell in cells if cell["id"] == "answer-1"))
+    update(copy, "--undo")
+    assert list(texts(week).values()) == ["# Week 1", "**1. Little.** Find the mean.", "let mine = 4.0;"]
+
+    said = update(copy, "--from", tmp_path / "2.zip")
+    assert texts(week)["earlier-answer-1"] == "let mine = 4.0;" and "changed on both sides" not in said
+    assert "# and then\npillars check" in (copy / "slides/week.md").read_text()

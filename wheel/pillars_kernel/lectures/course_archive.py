@@ -1,7 +1,8 @@
 """Writes the archive from which `pillars update --from` makes the students' copy of a course.
 
-It is a zip file with the public files of the folder `notebooks`, and a manifest with the version of the format and the
-SHA-256 hash of each file. Run as a program, this module prints the files of a course for src/cli/course_archive.rs."""
+It is a zip file with the public files of the folder `notebooks`, and a manifest with the version of the format, the
+edition and the SHA-256 hash of each file. Run as a program, this module prints the files of a course for
+src/cli/course_archive.rs."""
 
 import base64
 import hashlib
@@ -12,6 +13,7 @@ import sys
 import zipfile
 from pathlib import Path, PurePosixPath
 
+from .edition import edition_of
 from .ignore_file import folded
 from .mistake import Mistake
 from .own_files import replace
@@ -24,14 +26,15 @@ MOST_FILES = 5_000
 LARGEST_PACKED = 100_000_000
 LARGEST_UNPACKED = 250_000_000
 SHRINK = "list large data in .pillarsignore, and hand it out separately"
-# With a fixed time and a fixed system, the same files give the same archive.
+# With a fixed time and a fixed system, the same commit gives the same archive.
 EARLIEST_TIME = (1980, 1, 1, 0, 0, 0)
 UNIX = 3
 
 
-def write_archive(course: PublicCourse, target: Path) -> None:
+def write_archive(course: PublicCourse | Path, target: Path) -> None:
     """Raises `Mistake`, with a sentence for the lecturer, if the course cannot be handed out as it is."""
-    content = packed(files_for_students(course))
+    course = course_in(course) if isinstance(course, Path) else course
+    content = packed(files_for_students(course), edition_of(course))
     if len(content) > LARGEST_PACKED:
         raise Mistake(f"the course's archive would be larger than {LARGEST_PACKED // 10**6} MB: {SHRINK}")
     replace(target, content)
@@ -67,9 +70,9 @@ def check_collisions(files: dict[str, bytes]) -> None:
                 raise Mistake(f"{other} and {path} are the same name on macOS and Windows: rename one of them")
 
 
-def packed(files: dict[str, bytes]) -> bytes:
+def packed(files: dict[str, bytes], edition: dict[str, object]) -> bytes:
     hashes = {name: hashlib.sha256(files[name]).hexdigest() for name in sorted(files)}
-    manifest = json.dumps({"version": VERSION, "files": hashes}, indent=1, ensure_ascii=False) + "\n"
+    manifest = json.dumps({"version": VERSION, "edition": edition, "files": hashes}, indent=1, ensure_ascii=False) + "\n"
 
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as archive:
@@ -84,7 +87,8 @@ def main() -> None:
     try:
         course = course_in(Path(sys.argv[1]))
         files = {name: base64.b64encode(content).decode() for name, content in files_for_students(course).items()}
-        print(json.dumps({"files": files, "remarks": [*course.warnings, *course.remarks()]}))
+        remarks = [*course.warnings, *course.remarks()]
+        print(json.dumps({"files": files, "edition": edition_of(course), "remarks": remarks}))
     except Mistake as mistake:
         sys.exit(str(mistake))
     except OSError as error:

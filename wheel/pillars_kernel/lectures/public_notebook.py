@@ -26,6 +26,8 @@ from .written import check_form, written
 CELL_ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
 # The first version of the notebook format 4 in which cells have ids.
 MINOR_WITH_IDS = 5
+# The metadata that describes the lecturer's own file.
+ONLY_HERS = ("signature", "widgets", "pillars_base")
 EMPTY_CELL = {"cell_type": "markdown", "metadata": {}, "source": ""}
 
 
@@ -39,9 +41,7 @@ class PublicNotebook:
         # The ids of the cells that are public only in part, or not at all.
         self.shortened = set(shortened(self.original.cells, self.cells)[0])
 
-        self.metadata = {
-            name: it for name, it in self.original.metadata.items() if name not in ("signature", "widgets")
-        }
+        self.metadata = {name: it for name, it in self.original.metadata.items() if name not in ONLY_HERS}
         self.cells = [self.cleaned(cell) for cell in self.cells]
         give_ids(self.cells)
 
@@ -168,9 +168,7 @@ def is_cell(cell: Node) -> bool:
 
 
 def give_ids(cells: list[Node]) -> None:
-    """Gives each cell that has no id of its own one that follows from its text.
-
-    A number would pass to another cell as soon as the lecturer inserted one, and the merge would confuse the two."""
+    """Gives each cell that has no id of its own one that follows from its text, so that links to it survive an insertion."""
     repeats = Counter(cell.source for cell in cells)
     taken, seen = {cell.get("id") for cell in cells}, set()
     previous = ""

@@ -8,7 +8,7 @@ use anyhow::{Result, bail};
 use super::File;
 use crate::commands::chapters::originals;
 use crate::update::lecturer::{NOTEBOOKS, companions};
-use crate::update::offer::{Offered, deck_of};
+use crate::update::offer::{Form, Offered, deck_of};
 
 /// The files for the folder `notebooks` of a course. A name may also be a list with commas.
 pub fn files(names: &[String], course: &Path) -> Result<Vec<File>> {
@@ -29,7 +29,8 @@ pub fn files(names: &[String], course: &Path) -> Result<Vec<File>> {
         wanted.extend(companions(&folder, &chapter.bytes)?);
         // The slides would not fit another version of the chapter.
         let kept = fs::read(course.join(NOTEBOOKS).join(&chapter.name)).ok();
-        if kept.is_none_or(|kept| kept == chapter.bytes) {
+        let fresh = chapter.fresh(Form::Original)?;
+        if kept.is_none_or(|kept| kept == fresh.bytes || kept == chapter.bytes) {
             wanted.extend(deck_of(&folder, &chapter.name));
         }
         wanted.push(chapter.name);

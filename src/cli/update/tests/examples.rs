@@ -1,7 +1,9 @@
 //! Small cases with their right results.
 
 use super::*;
+use crate::notebook::document::has_tag;
 use crate::update::decks::{self, Deck};
+use crate::update::fingerprint::Version;
 use crate::update::stale;
 
 fn named(ids: &str) -> Vec<Value> {
@@ -17,6 +19,7 @@ fn own_and_moved_cells_stay_behind_their_neighbours() {
         ("a b mine c d", "c d a b", "c d a b mine"),
         ("b c d a", "a b new c d", "b new c d a"),
         ("a c d", "a b c d new", "a c d new"),
+        ("c d a b", "a new b c d", "c d a new b"),
     ] {
         let (merged, findings) = merge(&named("a b c d"), &named(ours), &named(theirs));
         assert_eq!((ids(&merged).as_str(), findings), (expected, vec![]), "{ours} with {theirs}");
@@ -27,7 +30,7 @@ fn own_and_moved_cells_stay_behind_their_neighbours() {
 fn a_conflict_shows_only_the_latest_new_version() {
     let version = |text: &str| [prose("a", text), prose("b", "b")];
     let (first, findings) = merge(&version("old"), &version("mine"), &version("newer"));
-    assert_eq!(findings, [Finding::Conflict("a".into())]);
+    assert_eq!(findings, [(Event::Conflict, "a".into())]);
     let (second, _) = merge(&version("newer"), &first, &version("newest ```"));
     assert_eq!(ids(&second), "a new-version-of-a b");
     assert_eq!(source(&second[0]), "mine");
@@ -70,7 +73,7 @@ fn saved_moves_outlast_a_new_version_of_their_board() {
     let mut expected = [code("board", "new", "theirs")];
     expected[0]["metadata"] = json!({ "pillars_state": { "moves": "crash 0" } });
     assert_eq!(merge(&base, &ours, &[code("board", "new", "theirs")]), (expected.to_vec(), vec![]));
-    assert_eq!(merge(&base, &ours, &[]), (vec![], vec![]));
+    assert_eq!(merge(&base, &ours, &[]), (vec![], vec![(Event::StateDropped, "board".into())]));
 }
 
 #[test]
@@ -97,7 +100,7 @@ fn an_answer_leaves_with_its_task_only_if_the_exercise_is_another() {
         exercise("**2. Unequal servers.** Choose a server for each request.", "// your answer");
     for theirs in [replaced, vec![prose("end", "End")]] {
         let (merged, findings) = merge(&base, &ours, &theirs);
-        assert_eq!(findings, [Finding::SetAside("answer-2".into())]);
+        assert_eq!(findings, [(Event::SetAside, "answer-2".into())]);
         let (chapter, section) = merged.split_at(theirs.len());
         assert_eq!(chapter, theirs);
         assert_eq!(sources(&section[1..]), [task, "let load = 1.2;", "It grows."]);
@@ -193,12 +196,139 @@ fn a_deck_is_merged_slide_by_slide_with_both_confirmations() {
     let base = deck(text("a", "b", "01 02")).version();
     let theirs = deck(text("a", "new", "01 04"));
 
-    let merged =
-        decks::merge(&base, &deck(text("mine", "b", "03 02").replace('\n', "\r\n")), &theirs);
+    let merge = |ours: String| {
+        let (merged, findings) = decks::merge(base.clone(), &deck(ours), &theirs);
+        (merged, Vec::from_iter(findings.iter().filter_map(Finding::sentence)))
+    };
+    let merged = merge(text("mine", "b", "03 02").replace('\n', "\r\n"));
     assert_eq!(merged, (Some(text("mine", "new", "01 04\n03 02")), vec![]));
-    assert_eq!(decks::merge(&base, &deck(text("a", "b", "01 02")), &theirs), (None, vec![]));
+    assert_eq!(merge(text("a", "b", "01 02")), (None, vec![]));
     assert_eq!(
-        decks::merge(&base, &deck(text("a", "mine", "01")), &theirs).1,
-        [Finding::Slide("Two".into())]
+        merge(text("a", "mine", "01")).1,
+        ["the slide \"Two\" has changed on both sides: yours stays"]
     );
+}
+
+#[test]
+fn a_heading_in_code_or_in_a_comment_begins_no_slide() {
+    let deck = |text: &str| Deck::parse(text.as_bytes()).unwrap();
+    let (base, theirs) = (deck("## A\n\n## B\n\nb\n"), deck("## A\n\n## New\n\n## B\n\nb\n"));
+    for own in ["<!--\n## B\n\nb\n-->", "a <!-- later:\n\n## B\n\nb -->", "```sh\nls\n# B\n```"] {
+        let merged = decks::merge(base.version(), &deck(&format!("## A\n\n{own}\n")), &theirs).0;
+        assert_eq!(merged.unwrap(), format!("## A\n\n{own}\n\n## New\n"));
+    }
+}
+
+#[test]
+fn a_record_of_format_1_has_split_a_slide_at_a_comment_in_its_code() {
+    let deck = |text: &str| Deck::parse(text.as_bytes()).unwrap();
+    let parts = ["## Try\n\n```sh\nls\n", "# then\npwd\n```\n"];
+    let hashes = Version::of_cells(&Value::Null, &[prose("p", parts[0]), prose("q", parts[1])])
+        .hashes_to_json();
+    let (ours, theirs) = (deck(&parts.concat()), deck(&parts.concat().replace("pwd", "cd")));
+    assert_eq!(decks::merge(Version::from_hashes(&hashes).unwrap(), &ours, &theirs).0, None);
+}
+
+/// Cells whose ids are their positions. Those that begin with `//` or `let` are code.
+fn numbered(texts: &[&str]) -> Vec<Value> {
+    let cell = |(at, text): (usize, &&str)| match text.starts_with("//") || text.starts_with("let")
+    {
+        true => code(&at.to_string(), text, ""),
+        false => prose(&at.to_string(), text),
+    };
+    texts.iter().enumerate().map(cell).collect()
+}
+
+#[test]
+fn equal_starters_are_known_by_their_tasks() {
+    let (a, b, new, starter) =
+        ("How long is the wait?", "Count the servers.", "Why do queues form?", "// yours");
+    let (base, ours) = (numbered(&[a, starter, b, starter]), numbered(&[a, "let a;", b, "let b;"]));
+    for (theirs, expected) in [
+        (
+            &[new, starter, a, starter, b, starter][..],
+            &[new, starter, a, "let a;", b, "let b;"][..],
+        ),
+        (&[b, starter, a, starter, new, starter], &[b, "let b;", a, "let a;", new, starter]),
+        (&[a, "Try it.", starter, b, starter], &[a, "Try it.", "let a;", b, "let b;"]),
+        (&[b, starter], &[a, "let a;", b, "let b;"]),
+    ] {
+        assert_eq!(sources(&merge(&base, &ours, &numbered(theirs)).0), expected);
+    }
+
+    // Is the first task reworded or replaced?
+    let theirs = numbered(&[new, starter, b, starter]);
+    assert_eq!(merge_for(Purpose::Student, [&base, &ours, &theirs]).unwrap_err().0, "let a;");
+}
+
+#[test]
+fn ids_such_as_answer_2_may_be_renumbered() {
+    let sheet = |exercises: &[(&str, &str)]| -> Vec<Value> {
+        let cells = (1..).zip(exercises).map(|(number, (task, text))| {
+            [prose(&format!("exercise-{number}"), task), answer(&format!("answer-{number}"), text)]
+        });
+        cells.flatten().collect()
+    };
+    let (base, ours) = (sheet(&[("Waits.", "0")]), sheet(&[("Waits.", "7")]));
+    let merged = merge(&base, &ours, &sheet(&[("Tails.", "0"), ("Waits.", "0")]));
+    assert_eq!((sources(&merged.0), merged.1), (vec!["Tails.", "0", "Waits.", "7"], vec![]));
+}
+
+#[test]
+fn a_new_cell_follows_its_section_or_stays_out_with_it() {
+    let cells = |ids: &str| {
+        let cell = |id: &str| prose(id, &if id < "a" { format!("## {id}") } else { id.to_owned() });
+        Vec::from_iter(ids.split(' ').map(cell))
+    };
+    let (base, theirs) = (cells("A a b c B d"), cells("A a b c more B d new"));
+    for (ours, expected) in
+        [("B d A a b c", "B d new A a b c more"), ("A a b B", "A a b more B new")]
+    {
+        assert_eq!(merge(&base, &cells(ours), &theirs), (cells(expected), vec![]));
+    }
+    let left_out = vec![(Event::LeftOut, "new".to_owned())];
+    assert_eq!(merge(&base, &cells("A a b c"), &theirs), (cells("A a b c more"), left_out));
+}
+
+#[test]
+fn an_answer_returns_with_its_exercise() {
+    let week = |task: &str, text: &str| {
+        vec![prose("exercise-1", task), answer("answer-1", text), prose("end", "End")]
+    };
+    let (first, other) = (week("**Little.**", "0"), week("**Erlang.**", "0"));
+    let (aside, _) = merge(&first, &week("**Little.**", "7"), &other);
+    let (back, findings) = merge(&other, &aside, &first);
+    assert_eq!((ids(&back), sources(&back)), (ids(&first), vec!["**Little.**", "7", "End"]));
+    assert_eq!(
+        (&back[1]["cell_type"], &back[1]["metadata"]),
+        (&json!("code"), &first[1]["metadata"])
+    );
+    assert_eq!(findings, [(Event::BroughtBack, "answer-1".to_owned())]);
+}
+
+#[test]
+fn a_solution_is_private_if_the_lecturer_has_changed_its_exercise() {
+    let exercise = |number: u8, task: &str| {
+        let id = |name: &str| format!("{name}-{number}");
+        [
+            prose(&id("exercise"), task),
+            answer(&id("answer"), "0"),
+            prose(&id("worked-answer"), "Solved."),
+        ]
+    };
+    let (first, second) = (exercise(1, "**Little.**"), exercise(2, "**Erlang.**"));
+    let (base, theirs) = ([&first[..2], &second[..2]].concat(), [first.clone(), second].concat());
+    let (mut edited, mut added_to) = (base.clone(), base.clone());
+    edited[0]["source"] = json!("**Little.** For five points.");
+    added_to.insert(1, prose("credit", "For five points."));
+
+    for ours in [edited, added_to] {
+        let (merged, findings) = merge_for(Purpose::Lecturer, [&base, &ours, &theirs]).unwrap();
+        assert_eq!(
+            Vec::from_iter(merged.iter().filter(|it| has_tag(it, "private")).map(id)),
+            ["worked-answer-1"]
+        );
+        assert_eq!(findings, [(Event::Withheld, "worked-answer-1".to_owned())]);
+        assert_eq!(merge(&base, &ours, &theirs).1, []);
+    }
 }

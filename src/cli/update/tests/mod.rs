@@ -1,14 +1,16 @@
 //! Tests of the merge and of the history. `tests/clients/publishing/test_update.py` tests the command.
 
+mod authors;
 mod examples;
-mod generated;
+mod histories;
 mod shipped;
 
 use serde_json::{Value, json};
 
-use super::fingerprint::{id, source};
-use super::notebook;
-use super::report::Finding;
+use super::cell::{id, source};
+use super::cells::Purpose;
+use super::finding::{Event, Finding};
+use super::notebook::{self, Uncertain};
 use super::stale::Surroundings;
 use crate::notebook::document::Document;
 
@@ -33,11 +35,27 @@ fn document(cells: &[Value]) -> Document {
     notebook::parse("test.ipynb", root.to_string().as_bytes()).unwrap()
 }
 
-fn merge(base: &[Value], ours: &[Value], theirs: &[Value]) -> (Vec<Value>, Vec<Finding>) {
+/// The merged cells, and what the report says about the cells that need attention.
+type Merged = (Vec<Value>, Vec<(Event, String)>);
+
+fn merge_for(purpose: Purpose, [base, ours, theirs]: [&[Value]; 3]) -> Result<Merged, Uncertain> {
     let base = notebook::version(&document(base));
-    let (merged, findings) =
-        notebook::merge(&base, &document(ours), &document(theirs), &Surroundings::default());
-    (merged.cells().to_vec(), findings)
+    let (merged, findings) = notebook::merge(
+        &base,
+        &document(ours),
+        &document(theirs),
+        &Surroundings::default(),
+        purpose,
+    )?;
+    let named = findings.into_iter().filter_map(|finding| match finding {
+        Finding::Cell(event, named) if event > Event::Moved => Some((event, named.id?)),
+        _ => None,
+    });
+    Ok((merged.cells().to_vec(), named.collect()))
+}
+
+fn merge(base: &[Value], ours: &[Value], theirs: &[Value]) -> Merged {
+    merge_for(Purpose::Student, [base, ours, theirs]).unwrap()
 }
 
 fn ids(cells: &[Value]) -> String {

@@ -8,9 +8,9 @@ use std::process::Command;
 use similar::{Algorithm, DiffOp, capture_diff_slices};
 
 use crate::notebook::spoilers;
-use crate::update::cells::by_id;
+use crate::update::cell::text_hash;
 use crate::update::exercises::{exercises, title};
-use crate::update::fingerprint::{Fingerprint, Version, source, text_hash};
+use crate::update::fingerprint::{Fingerprint, Version};
 use crate::update::history::History;
 use crate::update::lecturer::TEMPLATES;
 use crate::update::notebook::{self, is_notebook};
@@ -34,8 +34,10 @@ fn is_renewing() -> bool {
 /// A file's fingerprints, with those that a copy without results would have.
 fn shipped_version(name: &str, bytes: &[u8]) -> Version {
     let parsed = is_notebook(name).then(|| notebook::parse(name, bytes).ok()).flatten();
-    let Some(mut notebook) = parsed else { return version_of_file(name, bytes) };
-    let mut version = notebook::version(&notebook);
+    let mut version =
+        parsed.as_ref().map_or_else(|| version_of_file(name, bytes), notebook::version);
+    version.0.iter_mut().for_each(|print| print.source = None);
+    let Some(mut notebook) = parsed else { return version };
     spoilers::conceal(notebook.cells_mut());
     for (print, cell) in version.0[1..].iter_mut().zip(notebook.cells()) {
         if !print.has_text_of(cell) {
@@ -123,17 +125,17 @@ fn an_id_stays_with_its_exercise() {
     let mut missing = vec![];
     for (name, bytes) in present_files().iter().filter(|(name, _)| is_notebook(name)) {
         let notebook = notebook::parse(name, bytes).unwrap();
-        let (cells, version) = (by_id(notebook.cells()), notebook::version(&notebook));
-        for exercise in exercises(&version) {
-            let answers = exercise
-                .code
+        let cells = Fingerprint::of_cells(notebook.cells());
+        for exercise in exercises(&cells) {
+            let task = &cells[exercise.start];
+            let answers = cells[exercise]
                 .iter()
                 .filter(|print| print.id.starts_with("answer-") && print.id != "answer-key");
-            let words = title(source(cells[exercise.task.id.as_str()])).split_whitespace();
+            let words = title(task.text()).split_whitespace();
             let title = words.take(8).collect::<Vec<_>>().join(" ");
             let is_numbered =
                 |print: &&Fingerprint| print.id.ends_with(|c: char| c.is_ascii_digit());
-            for print in [exercise.task].into_iter().chain(answers).filter(is_numbered) {
+            for print in [task].into_iter().chain(answers).filter(is_numbered) {
                 let place = format!("{name} {}", print.id);
                 let known = listed.entry(place.clone()).or_insert_with(|| {
                     missing.push(place.clone());
