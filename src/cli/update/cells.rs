@@ -89,13 +89,16 @@ fn only_ours<'a>(sides: &'a Sides<'_>, findings: &mut Vec<Finding>) -> Vec<&'a V
 
     // Going upwards, we meet an answer before its task.
     let (mut staying, mut found, mut needs_task) = (vec![], vec![], false);
+    let mut task_goes_on = false;
     for cell in sides.ours.iter().rev() {
         let Some(&at) = places.get(id(cell)) else {
             staying.extend((!offered.contains_key(id(cell))).then_some(cell));
             continue;
         };
         let (old, is_prose) = (&sides.base[at], Kind::of(cell) == Kind::Markdown);
-        let is_task = is_prose && std::mem::take(&mut needs_task);
+        let is_task = std::mem::take(&mut task_goes_on) || needs_task;
+        let is_task = is_task && is_prose;
+        needs_task &= !is_prose;
         let event = match old.is_edited_in(cell) {
             _ if offered.contains_key(id(cell)) => continue,
             true => Event::Stays,
@@ -104,6 +107,8 @@ fn only_ours<'a>(sides: &'a Sides<'_>, findings: &mut Vec<Finding>) -> Vec<&'a V
             false => Event::Removed,
         };
 
+        // A task may take several cells, as with a hint below it, and it begins at a heading at the latest.
+        task_goes_on = event == Event::TaskStays && !source(cell).starts_with('#');
         let is_starter = !is_prose || !is_telling(old.text()) && !source(cell).starts_with('#');
         needs_task |= is_starter && !old.has_text_of(cell);
         staying.extend(matches!(event, Event::Stays | Event::TaskStays).then_some(cell));

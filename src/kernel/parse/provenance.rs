@@ -160,7 +160,7 @@ fn changed_by(node: SyntaxNode) -> Option<ast::Expr> {
         }
         ast::Expr::RefExpr(it) => it.mut_token().and(it.expr()),
         ast::Expr::MethodCallExpr(call) => {
-            let is_storing = STORING.contains(&call.name_ref()?.text().as_ref());
+            let is_storing = STORING.contains(&call.name_ref()?.text());
             // A method whose result nobody uses can only have kept its arguments.
             let is_unused = node.parent().is_some_and(|it| it.kind() == SyntaxKind::EXPR_STMT);
             let is_place = !matches!(call.receiver()?, ast::Expr::MethodCallExpr(_));

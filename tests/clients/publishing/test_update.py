@@ -298,7 +298,11 @@ def test_an_older_edition_and_another_course_are_refused(tmp_path):
         update(tmp_path / "copy", "--from", archive)
 
     before = contents(tmp_path / "copy")
-    for archive, words in [(old, "older edition"), (tmp_path / "plain.zip", "older edition"), (other, "another course")]:
+    for archive, words in [
+        (old, "older edition"),
+        (tmp_path / "plain.zip", "older edition"),
+        (other, "another course"),
+    ]:
         said = update(tmp_path / "copy", "--from", archive, status=1)
         assert words in said and len(said.splitlines()) == 1
     assert contents(tmp_path / "copy") == before

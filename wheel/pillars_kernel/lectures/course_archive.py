@@ -72,7 +72,9 @@ def check_collisions(files: dict[str, bytes]) -> None:
 
 def packed(files: dict[str, bytes], edition: dict[str, object]) -> bytes:
     hashes = {name: hashlib.sha256(files[name]).hexdigest() for name in sorted(files)}
-    manifest = json.dumps({"version": VERSION, "edition": edition, "files": hashes}, indent=1, ensure_ascii=False) + "\n"
+    manifest = (
+        json.dumps({"version": VERSION, "edition": edition, "files": hashes}, indent=1, ensure_ascii=False) + "\n"
+    )
 
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as archive:
