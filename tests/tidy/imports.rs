@@ -8,6 +8,9 @@ type Path = Vec<String>;
 /// For each module, the siblings that it imports.
 type Graph = BTreeMap<Path, BTreeSet<Path>>;
 
+/// The only folder in the graph that is a module of a larger crate.
+const UPDATE: &str = "src/cli/update";
+
 /// The groups of modules that may import each other. No group may be added or grow.
 const CYCLES: [&str; 12] = [
     // A trait, and the algorithm that its provided method runs. The library's own types repeat that method, so that
@@ -31,12 +34,7 @@ const CYCLES: [&str; 12] = [
 fn modules_import_each_other_in_no_new_cycle() {
     let mut found = BTreeSet::new();
     let models = pillars_prebuild::MODELS.map(|it| it.replace("pillars-", "src/library/models/"));
-    let others = [
-        "src/kernel/engine",
-        "src/library/models/request",
-        "src/library/pillars",
-        "src/cli/update",
-    ];
+    let others = ["src/kernel/engine", "src/library/models/request", "src/library/pillars", UPDATE];
     for folder in models.iter().map(String::as_str).chain(others) {
         let graph = graph(folder);
         for module in graph.keys() {
@@ -72,7 +70,12 @@ fn graph(folder: &str) -> Graph {
             } else {
                 path(&name.replace('/', "::"))
             };
-            modules.insert(module, code(&text));
+            let mut code = code(&text);
+            if folder == UPDATE {
+                // Here `crate::notebook` is another module than `super::notebook`, and lies outside the graph.
+                code = code.replace("crate::", "cli::").replace("cli::update::", "crate::");
+            }
+            modules.insert(module, code);
         }
     }
     let named = |module: &Path| named(module, &modules);

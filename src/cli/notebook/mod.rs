@@ -10,6 +10,7 @@ pub mod hiding;
 pub mod jupytext;
 pub mod lectures;
 pub mod outputs;
+mod python;
 pub mod rustfmt;
 pub mod seeds;
 pub mod session;

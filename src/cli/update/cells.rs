@@ -108,7 +108,7 @@ fn only_ours<'a>(sides: &'a Sides<'_>, findings: &mut Vec<Finding>) -> Vec<&'a V
         };
 
         // A task may take several cells, as with a hint below it, and it begins at a heading at the latest.
-        task_goes_on = event == Event::TaskStays && !source(cell).starts_with('#');
+        task_goes_on = is_task && !source(cell).starts_with('#');
         let is_starter = !is_prose || !is_telling(old.text()) && !source(cell).starts_with('#');
         needs_task |= is_starter && !old.has_text_of(cell);
         staying.extend(matches!(event, Event::Stays | Event::TaskStays).then_some(cell));

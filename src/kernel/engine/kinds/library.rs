@@ -138,12 +138,7 @@ pub const EXTENSIBLE: [Extensible; 4] = [
         ],
     },
     Extensible {
-        types: &[
-            "pillars::prelude::Scenario",
-            "pillars::prelude::ScenarioResults<pillars::prelude::KeyValueSpec>",
-            "pillars::prelude::ScenarioResults<pillars::prelude::RegisterSpec>",
-            "pillars::prelude::Measured",
-        ],
+        types: &["pillars::prelude::Scenario", "pillars::prelude::Measured"],
         hooks: &["shedding", "shedding_at"],
         objects: &[
             "dyn Fn() -> Box<dyn FnMut(pillars::prelude::Seen) -> bool + Send> + Send + Sync",
