@@ -157,8 +157,14 @@ impl<'a> Tasks<'a> {
             let print = &self.base[at];
             Some((at, work.iter().find(|cell| print.kind == Kind::Answer && id(cell) == print.id)?))
         });
-        let place = answer.map_or(exercise.start, |(at, _)| at);
-        let Some(&new) = self.places.get(&*self.base[place].id) else { return false };
+        // Work in the prose alone may be in a hint that has gone, while the exercise is still there.
+        let counts = |at: &usize| match answer {
+            Some((answered, _)) => *at == answered,
+            None => *at == exercise.start || self.base[*at].kind == Kind::Answer,
+        };
+        let new =
+            exercise.clone().filter(counts).find_map(|at| self.places.get(&*self.base[at].id));
+        let Some(&new) = new else { return false };
 
         let is_same_code = answer.is_some_and(|(old, mine)| {
             let starter = &self.offered[new];
