@@ -185,3 +185,16 @@ pub const SYSTEMS: &[Item] = &[
     ("Spotify", "Spotify", 28),
     ("Uber", "Uber", 25),
 ];
+
+/// Entries of the index that follow from no topic: a term or a system, a chapter, and the id of a heading's cell.
+pub const FURTHER_ENTRIES: &[(&str, &str, &str)] = &[
+    ("Cassandra", "05-quorums", "choosing"),
+    ("DynamoDB", "05-quorums", "choosing"),
+    ("DynamoDB", "09-control", "dynamodb"),
+    ("etcd", "05a-linearizability", "real-histories"),
+    ("etcd", "06-cap", "real-store"),
+    ("etcd", "12b-real-systems", "etcd"),
+    ("session guarantees", "06c-what-clients-see", "sessions"),
+    ("sloppy quorums", "06b-answering-at-once", "sloppy"),
+    ("version vectors", "06b-answering-at-once", "vectors"),
+];

@@ -2,8 +2,9 @@
 //! says where, and `UPDATE_INDEX=1 cargo test --test notebooks topics::` writes it anew.
 
 use crate::common::notebooks::{chapters, read_notebook};
-use crate::outline::{Item, NAMED_SYSTEMS, OUTLINE, SYSTEMS, TOPICS};
+use crate::outline::{FURTHER_ENTRIES, Item, NAMED_SYSTEMS, OUTLINE, SYSTEMS, TOPICS};
 use crate::{has_tag, root, source};
+use std::collections::BTreeSet;
 
 /// The cells of a chapter from one heading to the next.
 #[derive(Default)]
@@ -30,6 +31,10 @@ impl Section {
 
     fn mentions(&self, name: &str) -> bool {
         self.heading != "Sources" && self.prose.contains(&name.to_lowercase())
+    }
+
+    fn is_entered_under(&self, term: &str) -> bool {
+        FURTHER_ENTRIES.contains(&(term, &self.chapter, &self.id))
     }
 
     fn link(&self) -> String {
@@ -89,7 +94,12 @@ fn index(sections: &[Section]) -> String {
         rows.push(row(name.to_string(), &|section| section.is_on(topic)));
     }
     for system in SYSTEMS.iter().filter(|it| !TOPICS.iter().any(|topic| topic.starts_with(it.0))) {
-        rows.push(row(system.0.to_owned(), &|section| section.names(system)));
+        let is_wanted = |it: &Section| it.names(system) || it.is_entered_under(system.0);
+        rows.push(row(system.0.to_owned(), &is_wanted));
+    }
+    let terms = BTreeSet::from_iter(FURTHER_ENTRIES.iter().map(|entry| entry.0));
+    for term in terms.into_iter().filter(|term| !SYSTEMS.iter().any(|it| it.0 == *term)) {
+        rows.push(row(term.to_owned(), &|section| section.is_entered_under(term)));
     }
     for name in NAMED_SYSTEMS {
         rows.push(row(format!("{name} (no experiment)"), &|section| section.mentions(name)));
@@ -122,6 +132,15 @@ fn the_text_names_the_other_systems_of_the_outline() {
     let sections = sections();
     for name in NAMED_SYSTEMS {
         assert!(sections.iter().any(|section| section.mentions(name)), "no section names {name}");
+    }
+}
+
+#[test]
+fn each_further_entry_leads_to_a_section_that_names_it() {
+    let sections = sections();
+    for (term, chapter, id) in FURTHER_ENTRIES {
+        let section = sections.iter().find(|it| it.chapter == *chapter && it.id == *id);
+        assert!(section.is_some_and(|it| it.mentions(term)), "{chapter}, cell {id}: no {term}");
     }
 }
 
