@@ -23,7 +23,6 @@ class Page:
     label: str = ""  # in the contents; without one, the page's first heading
     topics: str = ""
     is_elective: bool = False
-    former_name: str = ""  # the path that earlier releases gave it, if that was another
 
 
 @dataclass
@@ -145,10 +144,7 @@ def own_name(file: Path) -> str:
 
 
 def renamed(pages: list[Page]) -> list[Page]:
-    """Gives a copy of a chapter its own name if that is free in this book.
-
-    Earlier releases published the names from `selection`. None of these is given to another page, so that a bookmark
-    never opens the wrong notebook."""
+    """Gives a copy of a chapter its own name if that is free in this book."""
     taken, named = {page.name.lower() for page in pages}, []
     for page in pages:
         name = own_name(page.source)
@@ -156,7 +152,7 @@ def renamed(pages: list[Page]) -> list[Page]:
             named.append(page)
         else:
             taken.add(name.lower())
-            named.append(replace(page, name=name, former_name=page.name))
+            named.append(replace(page, name=name))
     return named
 
 

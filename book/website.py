@@ -15,7 +15,7 @@ from sphinx.application import Sphinx
 from sphinx.util.console import nocolor
 from sphinx.util.docutils import docutils_namespace, patch_docutils
 
-from book import ROOT, api, downloads, redirects, sources
+from book import ROOT, api, downloads, sources
 from book.contents import ARCHIVE, Book
 from book.public import PublicFiles
 
@@ -66,9 +66,6 @@ def make(book: Book, courses: list[PublicCourse], documented: Path | None, work:
     for line in dict.fromkeys(place.sub(lambda it: origin(book, it[1]), warnings.getvalue()).splitlines()):
         print(line, file=sys.stderr)
 
-    redirects.write_moved(site)
-    for page in book.notebooks:
-        redirects.write_renamed(page, site)
     if book.course:
         own = next(course for course in courses if course.root == book.course.folder)
         write_archive(own, site / ARCHIVE)

@@ -9,7 +9,6 @@ import pathlib
 import shutil
 import subprocess
 import sys
-import tempfile
 
 import glibc
 import licences
@@ -26,9 +25,6 @@ HOME = ROOT / "target/complete"
 
 # Each wheel is a project on PyPI, so their number must not depend on the build.
 POLARS_WHEELS = 3
-
-# Courses keep their copies of these releases' chapters, whose boards and links to runs must work after an upgrade.
-EARLIER_WITH_BOARDS = ["c259563b", "86bfbf12"]
 
 
 def main() -> None:
@@ -59,18 +55,9 @@ def compile_libraries_and_chapters() -> None:
     # Not the exercises, whose solutions would be among the compiled cells.
     run(program, "run", *sorted((ROOT / "notebooks").glob("*.ipynb")))
     os.environ["PILLARS_PROGRAM"] = str(program)
-    compile_boards()
+    run(TOOLS / "bin/python", "-m", "book.boards", ROOT / "target/shipped-boards")
     # The index for completion is valid only for the files from which it was made.
     (HOME / "cells/names").unlink(missing_ok=True)
-
-
-def compile_boards() -> None:
-    with tempfile.TemporaryDirectory() as name:
-        folder = pathlib.Path(name)
-        for commit in EARLIER_WITH_BOARDS:
-            run("git", "archive", "--output", folder / "chapters.tar", f"{commit}:notebooks")
-            shutil.unpack_archive(folder / "chapters.tar", folder / commit)
-        run(sys.executable, "-m", "book.boards", ROOT / "target/shipped-boards", *sorted(folder.glob("*/*.ipynb")))
 
 
 def pack(small: pathlib.Path, rust: toolchain.Toolchain) -> None:

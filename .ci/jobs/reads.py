@@ -58,7 +58,7 @@ READS: dict[str, Reads] = {
     **dict.fromkeys(["test_homework_outbox", "test_isolation"], GRADING),
     "test_homework_feedback": (*GRADING, "tests/release/stored/*"),
     "test_configuration": (*GRADING, "notebooks/01-*", "tests/release/stored/*"),
-    "test_earlier_course": (*GRADING, "CHANGELOG.md", "tests/release/stored/*"),
+    "test_earlier_course": (*GRADING, "tests/release/stored/*"),
     # tests/clients/kernel
     **dict.fromkeys(
         ["test_comms", "test_completion", "test_display", "test_frames", "test_interrupted_memory", "test_plotters"],
@@ -89,7 +89,7 @@ READS: dict[str, Reads] = {
     ),
     **dict.fromkeys(["test_outdated_slides", "test_ties"], LECTURES),
     **dict.fromkeys(["test_book", "test_book_touch", "test_lecturer", "test_tools", "test_wheel"], PRODUCT),
-    **dict.fromkeys(["test_course_site", "test_old_addresses", "test_secrets"], PRODUCT),
+    **dict.fromkeys(["test_course_site", "test_secrets"], PRODUCT),
     **dict.fromkeys(["test_course_archive", "test_title_slides"], (*LECTURES, *SHARED)),
     "test_earlier_copies": (*LECTURES, *SHARED, "tests/release/stored/*"),
     "test_update": (*LECTURES, *SHARED),

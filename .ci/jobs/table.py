@@ -146,7 +146,6 @@ NEEDS = {
     "valgrind": ("valgrind",),
     "test_book": ("web",),
     "test_book_touch": ("web",),
-    "test_old_addresses": ("web",),
     "test_secrets": ("web", "poppler"),
     "test_stored": ("web",),
     "12b-real-systems": ("polars",),

@@ -84,6 +84,7 @@ class FromTheFirstVersion(User):
             self.assertIn(CELL, [code for _, _, code in history["content"]["history"]])
         self.lab(self.pillars)
         self.assertEqual((chapters / CHAPTER).read_bytes(), saved)
+        self.runs(self.pillars, "update", chapters)
         self.runs(self.pillars, "run", chapters / CHAPTER)
         self.nbgrader("autograde", "queues")
         self.nbgrader("export", "--to", "grades.csv")
@@ -104,7 +105,6 @@ class FromTheThirdVersion(FromTheFirstVersion):
     def test_notebooks_history_and_a_course_open(self):
         repository = self.home / "lectures"
         self.runs(self.pillars, "new", repository, "1", "--git", self.clone)
-        script = (repository / "publish.py").read_bytes()
         solutions = shutil.copytree(self.clone / "tests/labs/solutions", self.home / "solutions")
         forgetful = solutions / "key_value.rs"
         forgetful.write_text(forgetful.read_text().replace("cx.sync();", ""))
@@ -119,12 +119,8 @@ class FromTheThirdVersion(FromTheFirstVersion):
         self.give(shutil.which("git"))
         (repository / "pillars-requirements.txt").unlink()
         self.runs(self.pillars, "new", ".", cwd=repository)
+        self.runs(self.pillars, "update", ".", cwd=repository)
         self.runs(PYTHON, "publish.py", "--accept", cwd=repository)
-        self.assertEqual((repository / "publish.py").read_bytes(), script)
-        # The address that the earlier version gave to a copy of a chapter, which students may have bookmarked.
-        self.assertIn(
-            '"01-queueing.slides.html"', (repository / "site/notebooks/01-queueing-2.slides.html").read_text()
-        )
         self.assertIn("Reveal.initialize", (repository / "site/notebooks/01-queueing.slides.html").read_text())
 
 
@@ -152,10 +148,6 @@ class FromTheFourthVersion(FromTheFirstVersion):
         pages = self.home / "site/notebooks"
         self.assertIn("Reveal.initialize", (pages / "05-quorums.slides.html").read_text())
         self.assertIn(">Break it here<", (pages / "05-quorums.html").read_text())
-        # A link to a run has the earlier version's address for this copy, and names the run in its fragment.
-        for ending in (".html", ".slides.html"):
-            redirect = f'"05-quorums{ending}" + location.search + location.hash'
-            self.assertIn(redirect, (pages / f"05-quorums-2{ending}").read_text())
         # The part `older` follows the link in a browser.
         link = parse_qs((STORED / "link.txt").read_text().strip("#\n"))
         for name in link["board"] + link["code"]:

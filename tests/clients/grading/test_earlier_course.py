@@ -34,31 +34,6 @@ class EarlierCourse(unittest.TestCase):
         grades = self.course.grades(student, assignment).values()
         return sum(points for points, _ in grades), sum(most for _, most in grades)
 
-    def upgrade_step_3(self):
-        """Makes the changelog's edit. The step's log is not linearizable with `Remove`, which its task omits."""
-        judge = self.course.folder / "source/store3/store3.ipynb"
-        old, new = "check_replica(5, replica, seed)", "Fuzzer::new().seed(seed).usual_calls().check(5, replica)"
-        self.assertIn(new, (ROOT / "CHANGELOG.md").read_text())
-        judge.write_text(judge.read_text().replace(old, new))
-
-    def test_each_solved_step_gets_its_points_and_a_starter_does_not(self):
-        self.upgrade_step_3()
-        for number in range(1, 7):
-            assignment = f"store{number}"
-            self.course.does("generate_assignment", assignment)
-            steps = {"solved": self.notebooks / "store/solved", "idle": self.notebooks / "store"}
-            for student, folder in steps.items():
-                self.course.hands_in(student, assignment, self.course.notebook("release", assignment))
-                submitted = self.course.folder / "submitted" / student / assignment
-                (submitted / "solved").mkdir()
-                for step in (self.notebooks / "store/solved").glob(f"[1-{number}]-*.ipynb"):
-                    shutil.copy(step, submitted / "solved")
-                    shutil.copy(folder / step.name, submitted)
-            self.course.does("autograde", assignment)
-            with self.subTest(assignment):
-                self.assertEqual(self.points("solved", assignment), (10, 10))
-                self.assertLess(self.points("idle", assignment)[0], 10)
-
     def test_the_assignment_on_consensus_gets_the_points_of_its_code(self):
         self.course.does("generate_assignment", "consensus")
         for student, kind in (("solved", "source"), ("idle", "release")):

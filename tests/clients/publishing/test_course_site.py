@@ -101,19 +101,6 @@ class CourseSite(Reader):
         expect(page.locator(".reveal.ready .present .present header h1")).to_have_text("Quorums")
         expect(page.locator(".present .present .byline > span")).to_have_text([TITLE, LECTURER])
 
-    def test_the_former_addresses_still_work(self) -> None:
-        page = self.open("notebooks/05-quorums-2.html#stripes")
-        expect(page).to_have_url(f"{self.address}notebooks/05-quorums.html#stripes")
-        self.open("notebooks/05-quorums-2.slides.html?code#/2")
-        expect(page.locator(".reveal.ready .present .present header h2")).to_have_text("Stripes")
-        assert "05-quorums.slides.html?code#/2" in page.url
-        for name in (
-            "notebooks/05-quorums{}.ipynb",
-            "notebooks/05-quorums{}.zip",
-            "files/notebooks/05-quorums{}/waits.csv",
-        ):
-            assert (self.site / name.format("-2")).read_bytes() == (self.site / name.format("")).read_bytes()
-
     def test_drafts_backups_and_private_cells_are_in_no_file(self) -> None:
         published = [it for it in self.site.rglob("*") if it.is_file()]
         files = dict(it for file in published for it in files_in(str(file), file.read_bytes()))
@@ -125,16 +112,10 @@ class CourseSite(Reader):
             assert f"{name} is left out" in self.built.stderr
 
 
-def test_a_former_address_never_opens_another_notebook(tmp_path: Path) -> None:
+def test_notebooks_of_the_same_name_get_different_addresses(tmp_path: Path) -> None:
     files = [write(tmp_path / it) for it in ("a/05-quorums.ipynb", "b/05-quorums.ipynb", "06-cap.ipynb", "own.ipynb")]
     pages = contents.book(None, [*files, ROOT / "notebooks/06-cap.ipynb"], None, has_guides=False)[0].notebooks
-    assert [(Path(it.name).name, Path(it.former_name).name) for it in pages] == [
-        ("05-quorums", "05-quorums-2"),
-        ("05-quorums-2-2", ""),
-        ("06-cap-2", ""),
-        ("own", ""),
-        ("06-cap", ""),
-    ]
+    assert [Path(it.name).name for it in pages] == ["05-quorums", "05-quorums-2-2", "06-cap-2", "own", "06-cap"]
 
 
 # Stands for Pillars and for its Python, and records how publish.py calls them.

@@ -9,10 +9,10 @@ import pytest
 from copies import append, contents, editing, prose, texts, update
 from programs import ROOT, passes, pillars
 
-RELEASES = ["562a148", "9d55347", "963ef7fb", "b2494e70", "c259563b", "86bfbf12"]
+RELEASES = ["562a148", "9d55347", "963ef7fb", "b2494e70", "c259563b", "86bfbf12", "70ca1fa2"]
 # .ci/run takes the first release with exercises in every chapter, and the latest one.
 EACH_RELEASE = [
-    pytest.param(it, marks=pytest.mark.run if it in ("9d55347", "86bfbf12") else pytest.mark.older) for it in RELEASES
+    pytest.param(it, marks=pytest.mark.run if it in ("9d55347", "70ca1fa2") else pytest.mark.older) for it in RELEASES
 ]
 
 
@@ -46,6 +46,7 @@ def fresh(tmp_path_factory):
 
 @pytest.mark.parametrize("commit", EACH_RELEASE)
 def test_an_untouched_copy_becomes_a_fresh_one(tmp_path, fresh, commit):
+    """It then has the very bytes of the chapters that tests/clients/chapters runs."""
     copy = unpack(commit, "notebooks", tmp_path / "copy")
     before = contents(copy)
     assert "pillars update" in update(copy, "--check")

@@ -10,8 +10,11 @@ from programs import ROOT, files_of, passes
 from test_book import Reader
 from test_book_touch import Board
 
+# The first releases with slides in metadata, and with decks in Markdown.
 EARLIER = "c259563b"
-LATEST = "86bfbf12"
+WITH_MARKDOWN = "86bfbf12"
+LATEST = "70ca1fa2"
+PAGE = "notebooks/05-quorums.html"
 LINK = (ROOT / "tests/release/stored/link.txt").read_text().strip()
 LIST_SLIDES = """import sys, nbformat
 from pillars_kernel.lectures.deck import Deck
@@ -49,34 +52,31 @@ def test_each_deck_has_the_slides_that_it_had(tmp_path):
     assert_same_slides(files_of(EARLIER, tmp_path), LIST_SLIDES)
 
 
-@pytest.mark.releases
-def test_each_markdown_deck_has_the_slides_that_it_had(tmp_path: Path) -> None:
-    assert_same_slides(files_of(LATEST, tmp_path), LIST_MARKDOWN_SLIDES)
+@pytest.mark.parametrize(
+    "commit", [pytest.param(WITH_MARKDOWN, marks=pytest.mark.older), pytest.param(LATEST, marks=pytest.mark.releases)]
+)
+def test_each_markdown_deck_has_the_slides_that_it_had(tmp_path: Path, commit: str) -> None:
+    assert_same_slides(files_of(commit, tmp_path), LIST_MARKDOWN_SLIDES)
 
 
 @pytest.mark.older
 class ChapterOfThatVersion(Reader):
-    # The address that a copy of a chapter gets.
-    PAGE = "notebooks/05-quorums-2.html"
-
     @classmethod
     def arguments(cls):
         return ["--no-guides", files_of(EARLIER, cls.folder) / "notebooks/05-quorums.ipynb"]
 
-    def test_the_link_replays_its_run(self):
-        board = Board(self.open(self.PAGE + LINK), "board-stale")
-        expect(board.verdict).to_contain_text("is reached")
-        self.assertEqual(board.steps(), parse_qs(LINK[1:])["run"][0].splitlines())
-
     def test_a_saved_edit_has_its_switch(self):
-        page = self.open(self.PAGE)
+        page = self.open(PAGE)
         page.get_by_role("link", name="Break it here").first.click()
         expect(page.locator(".book-broken")).to_be_visible()
 
 
 class TodaysChapter(ChapterOfThatVersion):
-    PAGE = "notebooks/05-quorums.html"
-
     @classmethod
     def arguments(cls):
         return ["--no-guides", ROOT / "notebooks/05-quorums.ipynb"]
+
+    def test_the_link_replays_its_run(self):
+        board = Board(self.open(PAGE + LINK), "board-stale")
+        expect(board.verdict).to_contain_text("is reached")
+        self.assertEqual(board.steps(), parse_qs(LINK[1:])["run"][0].splitlines())
