@@ -1,6 +1,5 @@
 """The modules of WebAssembly that play a notebook's boards. A module's name is a hash of all that it was made from, so
-an edited notebook never finds an old one. `python3 -m book.boards DIR [NOTEBOOK ...]` makes those of the chapters and
-of the named notebooks, for the wheels."""
+an edited notebook never finds an old one. `python3 -m book.boards DIR` makes those of the chapters, for the wheels."""
 
 import functools
 import gzip
@@ -17,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from pillars_kernel.lectures import references
-from pillars_kernel.lectures.check import Node
+from pillars_kernel.lectures.reading import notebook_in
 
 from book import IS_CHECKOUT, ROOT, BookError
 from book.contents import published
@@ -54,7 +53,7 @@ def is_live_view(cell: Any) -> bool:
 
 def module_of(notebook: Path, public: PublicFiles) -> Module | None:
     """The module of a notebook, if it has boards. It is compiled, from public files only, unless shipped or cached."""
-    cells = json.loads(public.version_of(notebook).read_text("utf-8"), object_hook=Node).cells
+    cells = notebook_in(public.version_of(notebook)).cells
     boards = [at for at, it in enumerate(cells) if any(map(is_placeholder, it.get("outputs", [])))]
     if not boards:
         return None
@@ -174,11 +173,11 @@ def compile_boards(notebook: Path, boards: list[str], file: Path, public: Public
         module.replace(file)
 
 
-def main(folder: Path, *notebooks: Path) -> None:
+def main(folder: Path) -> None:
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     with tempfile.TemporaryDirectory() as work:
-        paths, courses = published([ROOT / "notebooks", *notebooks])
+        paths, courses = published([ROOT / "notebooks"])
         public = PublicFiles.write(courses, Path(work))
         for module in filter(None, (module_of(notebook, public) for notebook in paths.values())):
             for file in (module.file, module.file.with_suffix(".json")):
@@ -187,6 +186,6 @@ def main(folder: Path, *notebooks: Path) -> None:
 
 if __name__ == "__main__":
     try:
-        main(*(Path(it).absolute() for it in sys.argv[1:]))
+        main(Path(sys.argv[1]).absolute())
     except (BookError, NoModule) as error:
         sys.exit(f"the boards were not compiled: {error}")

@@ -129,7 +129,12 @@ def arguments() -> argparse.Namespace:
 
 
 def build(asked: argparse.Namespace) -> None:
-    from book import contents
+    has_tools = "PILLARS_NODE_MODULES" in os.environ  # `pillars book` has prepared them
+    if IS_CHECKOUT and not has_tools and Path(sys.prefix).resolve() != tools.ENVIRONMENT.resolve():
+        python = str(tools.install())
+        os.execv(python, [python, __file__, *sys.argv[1:]])
+
+    from book import contents  # needs the packages of the environment
 
     if asked.list:
         if asked.notebooks:
@@ -143,12 +148,8 @@ def build(asked: argparse.Namespace) -> None:
     output.check(asked.output)
     if book.has_api:
         tools.check_api(asked.api)
-    has_tools = "PILLARS_NODE_MODULES" in os.environ  # `pillars book` has prepared them
-    if IS_CHECKOUT and not has_tools and Path(sys.prefix).resolve() != tools.ENVIRONMENT.resolve():
-        python = str(tools.install())
-        os.execv(python, [python, __file__, *sys.argv[1:]])
 
-    from book import website  # needs the packages of the environment
+    from book import website  # Sphinx takes a second to load
 
     api = (asked.api or tools.document_api()) if book.has_api else None
     with tempfile.TemporaryDirectory(prefix="book-") as work:

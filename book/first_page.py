@@ -5,7 +5,7 @@ import sys
 
 from pillars_kernel.lectures.course import Course
 from pillars_kernel.lectures.markers import marker_in_text
-from pillars_kernel.lectures.script import text_in
+from pillars_kernel.lectures.reading import text_in
 
 from book import ROOT
 

@@ -1,4 +1,4 @@
-//! Finds a Python, and makes Python environments: one for `pillars lab`, and one for the tools of lecturers.
+//! Finds a Python, and makes Python environments: for `pillars lab`, for the tools of lecturers, and for parsers.
 
 use std::env;
 use std::fs;
@@ -23,12 +23,14 @@ const SETTINGS: &str = r#"{
 }
 "#;
 
-/// A Python environment that Pillars makes. Each has JupyterLab.
+/// A Python environment that Pillars makes.
 pub struct Environment {
     /// Its name beside the progress bar.
     pub title: &'static str,
     /// All its packages, with their versions.
     pub requirements: &'static str,
+    /// A module of these packages. If the environment cannot find it, its Python has been replaced.
+    module: &'static str,
     /// The oldest Python that they run on.
     pub oldest: (u32, u32),
     /// What the user is told if they cannot be installed.
@@ -38,6 +40,7 @@ pub struct Environment {
 const LAB: Environment = Environment {
     title: "Python environment with JupyterLab",
     requirements: REQUIREMENTS,
+    module: JUPYTERLAB,
     oldest: (3, 10),
     failure: "cannot install JupyterLab: check the network connection and run `pillars lab` again",
 };
@@ -45,9 +48,20 @@ const LAB: Environment = Environment {
 pub const TEACHING: Environment = Environment {
     title: "Python environment with nbconvert, nbgrader and Sphinx",
     requirements: include_str!("teaching-requirements.txt"),
+    module: JUPYTERLAB,
     oldest: (3, 11),
     failure: "cannot install nbconvert, nbgrader and Sphinx: check the network connection and repeat the command",
 };
+
+pub const PARSING: Environment = Environment {
+    title: "Python environment with parsers for decks and tied numbers",
+    requirements: include_str!("parser-requirements.txt"),
+    module: "nbformat",
+    oldest: (3, 10),
+    failure: "cannot install the Python packages markdown-it-py, nbformat, pathspec and pyyaml: check the network connection and repeat the command, or add them to your own Python with pip",
+};
+
+const JUPYTERLAB: &str = "jupyterlab";
 
 /// The file that marks a complete environment: the list of its packages.
 const FINISHED: &str = "requirements.txt";
@@ -83,7 +97,7 @@ pub fn around() -> Option<PathBuf> {
 
 /// The environment in which this program is installed, if it has JupyterLab.
 pub fn around_with_jupyterlab() -> Option<PathBuf> {
-    around().filter(|dir| has_jupyterlab(dir))
+    around().filter(|dir| has_module(dir, JUPYTERLAB))
 }
 
 /// The Python beside this program, or else the one on PATH.
@@ -151,22 +165,27 @@ pub fn folder_of(wanted: &Environment) -> Result<PathBuf> {
     Ok(data_dir()?.join(format!("python/{:016x}", hash(wanted.requirements))))
 }
 
-/// Whether the environment is complete and its Python still exists: an update of the system may have removed it.
+/// Whether the environment of `pillars lab` is ready.
 pub fn environment_is_ready(dir: &Path) -> bool {
-    dir.join(FINISHED).exists() && has_jupyterlab(dir)
+    is_ready(&LAB, dir)
 }
 
-fn has_jupyterlab(dir: &Path) -> bool {
-    const ASK: &str = "import importlib.util as u; raise SystemExit(not u.find_spec('jupyterlab'))";
+/// Whether the environment is complete and its Python still exists: an update of the system may have removed it.
+pub fn is_ready(wanted: &Environment, dir: &Path) -> bool {
+    dir.join(FINISHED).exists() && has_module(dir, wanted.module)
+}
+
+fn has_module(dir: &Path, module: &str) -> bool {
+    const ASK: &str = "import sys, importlib.util as u; sys.exit(not u.find_spec(sys.argv[1]))";
     let mut python = Command::new(dir.join("bin/python3"));
-    // In the user's folder, Python would take a subfolder `jupyterlab` for the package.
-    without_outer(python.args(["-c", ASK])).current_dir(dir);
+    // In the user's folder, Python would take a subfolder of that name for the module.
+    without_outer(python.args(["-c", ASK, module])).current_dir(dir);
     python.stdout(Stdio::null()).stderr(Stdio::null()).status().is_ok_and(|status| status.success())
 }
 
 /// Marks the environment as used, and removes those of other versions that have not been used for a month.
 pub fn tidy_environments(dir: &Path) {
-    let current = [&LAB, &TEACHING].map(|it| folder_of(it).unwrap_or_default());
+    let current = [&LAB, &TEACHING, &PARSING].map(|it| folder_of(it).unwrap_or_default());
     let now = std::time::SystemTime::now();
     let finished = fs::File::options().append(true).open(dir.join(FINISHED));
     let _ = finished.and_then(|file| file.set_modified(now));
@@ -194,7 +213,7 @@ pub fn set_up_environment(dir: &Path) -> Result<()> {
 /// Creates an environment, or completes it. If another process is doing that, this function waits for it.
 pub fn set_up(wanted: &Environment, dir: &Path) -> Result<()> {
     let _lock = alone(dir)?;
-    if environment_is_ready(dir) {
+    if is_ready(wanted, dir) {
         return Ok(());
     }
     let has_uv = finish(Command::new("uv").arg("--version"), &mut |_| {}).is_ok();
@@ -209,10 +228,14 @@ pub fn set_up(wanted: &Environment, dir: &Path) -> Result<()> {
         say("trying pip, because uv has failed");
         install_with_pip(wanted, &python, dir, &mut task)?;
     }
-    let settings = dir.join("share/jupyter/lab/settings");
-    fs::create_dir_all(&settings)
-        .and_then(|()| write_whole(&settings.join("overrides.json"), SETTINGS.as_bytes()))
-        .with_context(|| format!("cannot write JupyterLab's settings in {}", settings.display()))?;
+    if wanted.module == JUPYTERLAB {
+        let settings = dir.join("share/jupyter/lab/settings");
+        fs::create_dir_all(&settings)
+            .and_then(|()| write_whole(&settings.join("overrides.json"), SETTINGS.as_bytes()))
+            .with_context(|| {
+                format!("cannot write JupyterLab's settings in {}", settings.display())
+            })?;
+    }
     fs::rename(dir.join(UNFINISHED), dir.join(FINISHED))
         .context("cannot complete the Python environment")?;
     task.done("ready");

@@ -14,7 +14,7 @@ from test_decks import ROOT
 
 # isort: split
 from pillars_kernel.lectures import course_archive
-from pillars_kernel.lectures.check import Node, script_of
+from pillars_kernel.lectures.check import script_of
 from pillars_kernel.lectures.edits import hash_of_code
 from pillars_kernel.lectures.mistake import Mistake
 from pillars_kernel.lectures.public_course import PublicCourse
@@ -81,6 +81,9 @@ def course(tmp_path: Path) -> Course:
         ("./notebooks/*.csv", "notebooks/a.csv", "notebooks/data/a.csv"),
         ("notebooks/**/old", "notebooks/old/a", "old/a"),
         ("exam [old].ipynb", "notebooks/exam [old].ipynb", "notebooks/exam.ipynb"),
+        ("a [old]/b[12] *", "a [old]/b1 c", "a [old]/b3 c"),
+        ("grades [2026-05].csv", "notebooks/grades [2026-05].csv", "notebooks/grades 2.csv"),
+        ("notebooks//exam*", "notebooks/exam/a", "exam"),
         ("# a", "notebooks/Drafts/a", "notebooks/drafts.ipynb"),
         ("", ".pillars-updates/1/old/a.ipynb", "notebooks/a.ipynb"),
     ],
@@ -92,7 +95,7 @@ def test_patterns(course: Course, pattern: str, withheld: str, public: str, enco
     assert not why_withheld(course.root / public, course.root)
 
 
-@pytest.mark.parametrize("line", ["!public.pdf", r"notebooks\exam.ipynb", "exam.ipynb # until June"])
+@pytest.mark.parametrize("line", ["!public.pdf", r"notebooks\exam.ipynb", "exam.ipynb # until June", "./"])
 def test_a_pattern_that_would_withhold_nothing_is_refused(course: Course, line: str) -> None:
     course.write({"../.pillarsignore": f"*.pdf\n{line}"})
     with pytest.raises(Mistake, match="line 2"):
@@ -170,7 +173,7 @@ def test_private_notes_leave_cells_decks_and_saved_edits(course: Course) -> None
         {
             "first.ipynb": notebook(*cells),
             "other.ipynb": notebook(prose("Text.", "a", pillars={"slides": slides}), cells[1]),
-            "broken/first.json": json.dumps({"code": hash_of_code(list(map(Node, cells))), "edits": records}),
+            "broken/first.json": json.dumps({"code": hash_of_code(nbformat.from_dict(cells)), "edits": records}),
             "slides/first.md": deck,
         }
     )

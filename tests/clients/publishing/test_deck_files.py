@@ -56,6 +56,12 @@ def test_slides_come_in_the_order_of_the_file(talk):
     assert talk.titles(text) == ["B", "Pause", "A"]
 
 
+@pytest.mark.parametrize("text", ["<!--\n```rust\n-->", "- Item\n    ```\n## Code\n```", "<div>\nWords\n</div>"])
+def test_a_fence_or_a_tag_swallows_no_slide(talk, text):
+    assert talk.titles(slide("A", "cell: run", text=text) + slide("B", "cell: rush")) == ["A", "B"]
+    assert talk.failures() == ""
+
+
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_a_file_from_windows_reads_like_any_other(talk, encoding):
     talk.text.write_bytes(slide("Größe {{share: #}}", "Cell:run ").replace("\n", "\r\n").encode(encoding))

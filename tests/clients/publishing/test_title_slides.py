@@ -80,6 +80,21 @@ def test_front_matter_adds_to_the_course_and_keeps_the_numbers_of_lines(tmp_path
     assert talk.failures() == "" and "ignores theme" in str(deck.warnings)
 
 
+@pytest.mark.parametrize(
+    ("written", "shown"),
+    [
+        *((it, it) for it in ("Week 3: Quorums", "Lecture #3", "[Draft] Queues", "*Rush*", "no", "2027-04-12")),
+        ("'It''s late'", "It's late"),
+        ('["Hopper, Grace", Alan]', "Hopper, Grace, Alan"),
+        (">-\n  Two\n  lines", "Two lines"),
+    ],
+)
+def test_a_value_is_plain_text_or_a_list_a_quotation_or_a_block_of_yaml(
+    tmp_path: Path, written: str, shown: str
+) -> None:
+    assert byline(Talk(tmp_path).deck(f"---\nsubtitle: {written}\n---\n" + slide("A", "cell: run"))) == [shown]
+
+
 def test_a_rule_before_the_first_slide_is_no_front_matter(tmp_path: Path) -> None:
     assert Talk(tmp_path).titles("---\n" + slide("A: a", "cell: run") + "---\n" + slide("B")) == ["A: a", "B"]
 

@@ -15,6 +15,7 @@ from .exporters import HandoutPdf, Slides
 from .mistake import Mistake
 from .own_files import check_replaceable, replace
 from .public_course import public_courses
+from .reading import decoded
 from .script import Beside
 
 
@@ -31,7 +32,7 @@ def notebooks(paths: list[Path]) -> list[Path]:
 
 def read(file: Path) -> Any:
     try:
-        return nbformat.reads(file.read_text("utf-8-sig"), 4)
+        return nbformat.reads(decoded(file.read_bytes()), 4)
     except (ValueError, AttributeError, KeyError, TypeError, nbformat.ValidationError):
         sys.exit(f"{file} is not a notebook with saved outputs: save it as .ipynb in JupyterLab")
 

@@ -10,7 +10,8 @@ from .confirmation import with_confirmation
 from .edits import edits_file, saved
 from .mistake import Mistake
 from .own_files import replace
-from .script import DECK, Beside, Script, deck_file, originals_of, text_in
+from .reading import text_in
+from .script import DECK, Beside, Script, deck_file, originals_of
 from .text import as_text, entries_in
 from .titles import title_of
 

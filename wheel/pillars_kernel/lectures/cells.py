@@ -3,10 +3,12 @@
 import re
 from typing import Any
 
+from nbformat import NotebookNode
+
+from .code_blocks import fences_in
 from .mistake import Mistake
 from .unplayed import unplayed
 
-FENCE = re.compile(r"\s*(`{3,}|~{3,})(?!.*`)")
 HEADING = re.compile(r"(#{1,6}) +(.*)")
 FOLD = re.compile(r"<details[^>]*>\s*(?:<summary[^>]*>(.*?)</summary>)?(.*)</details>", re.DOTALL)
 
@@ -14,20 +16,17 @@ FOLD = re.compile(r"<details[^>]*>\s*(?:<summary[^>]*>(.*?)</summary>)?(.*)</det
 def paragraphs(text: str) -> list[str]:
     """Splits Markdown at blank lines and around headings. Fenced code, formulas and folds stay whole."""
     found: list[list[str]] = [[]]
-    fence, folds, is_formula = "", 0, False
-    for line in text.splitlines():
-        is_inside = fence or folds > 0 or is_formula
+    lines, folds, is_formula = text.splitlines(), 0, False
+    code = {at for block in fences_in(lines).values() for at in block.lines}
+    for at, line in enumerate(lines):
+        is_inside = at in code or folds > 0 or is_formula
         if not is_inside and (not line.strip() or HEADING.match(line)):
             found += [[line], []]
             continue
         if not is_inside and line.startswith("<details"):
             found.append([])
         found[-1].append(line)
-        if fence:
-            fence = "" if line.strip().startswith(fence) else fence
-        elif opening := FENCE.match(line):
-            fence = opening[1]
-        else:
+        if at not in code:
             prose = re.sub("`[^`]*`", "", line)
             folds += prose.count("<details") - prose.count("</details>")
             is_formula ^= prose.count("$$") % 2 == 1
@@ -60,8 +59,8 @@ def cell_named(name: str, cells: list[Any], key: str) -> Any:
 
 
 def changed(cell: Any, **fields: Any) -> Any:
-    """A copy of the cell, of the same class: `pillars check` works without nbformat."""
-    return type(cell)({**cell, **fields})
+    """A copy of the cell with other values for these fields."""
+    return NotebookNode({**cell, **fields})
 
 
 def has_tag(cell: Any, *tags: str) -> bool:

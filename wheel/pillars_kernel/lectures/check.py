@@ -3,26 +3,13 @@
 import json
 import sys
 from pathlib import Path
-from typing import Any
 
+from .reading import notebook_in
 from .script import DECK, Beside, Script, deck_file
 
 
-class Node(dict[str, Any]):
-    """A part of a notebook as nbformat gives it, which need not be installed: with attributes, and whole texts."""
-
-    def __init__(self, fields: dict[str, Any]) -> None:
-        super().__init__(fields)
-        for name in ("source", "text/plain", "text/html", *(["text"] if "output_type" in fields else [])):
-            if isinstance(fields.get(name), list):
-                self[name] = "".join(map(str, fields[name]))
-
-    def __getattr__(self, name: str) -> Any:
-        return self[name]
-
-
 def script_of(file: Path) -> Script:
-    notebook = json.loads(file.read_text("utf-8-sig"), object_hook=Node)
+    notebook = notebook_in(file)
     script = Script(notebook.cells, Beside.of(file, notebook))
     if script.mistakes and script.beside.deck not in (None, deck_file(file)):
         script.remarks.append(

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from .markers import prose_lines
 from .private import public_text
-from .script import text_in
+from .reading import text_in
 from .withheld import NOTEBOOKS, REQUIREMENTS, course_root
 
 TITLE = re.compile(r"# +(.+?)(?: +#+)?\s*")

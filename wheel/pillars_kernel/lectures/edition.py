@@ -8,6 +8,7 @@ from pathlib import Path
 
 from .course import read_course
 from .public_course import PublicCourse
+from .reading import decoded
 from .withheld import NOTEBOOKS
 
 ID = ".pillars-course-id"
@@ -17,7 +18,7 @@ COMMITS = 100
 
 def edition_of(course: PublicCourse) -> dict[str, object]:
     edition: dict[str, object] = {}
-    if (course.root / ID).is_file() and (name := (course.root / ID).read_text("utf-8-sig", "replace").strip()):
+    if (course.root / ID).is_file() and (name := decoded((course.root / ID).read_bytes(), "replace").strip()):
         edition["course"] = name
 
     if (course.root / "README.md").is_file():

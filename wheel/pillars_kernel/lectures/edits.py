@@ -22,7 +22,7 @@ def edits_file(notebook: Path) -> Path:
 def saved(file: Path, notebook: Any) -> list[Any]:
     """A record for each edit of the notebook in this file, unless its code has changed since."""
     try:
-        record = json.loads(edits_file(file).read_text("utf-8"))
+        record = json.loads(edits_file(file).read_bytes())
         return list(record["edits"]) if record["code"] == hash_of_code(notebook.cells) else []
     except (OSError, ValueError, KeyError, TypeError):
         return []

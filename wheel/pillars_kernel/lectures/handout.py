@@ -7,7 +7,6 @@ from nbconvert.preprocessors import Preprocessor
 from traitlets import Unicode
 
 from .cells import (
-    FENCE,
     HEADING,
     folds_in,
     has_tag,
@@ -18,6 +17,7 @@ from .cells import (
     replace_cells,
     results,
 )
+from .code_blocks import fences_in
 from .places import Incomplete
 from .private import public_cells
 from .slide import text_cell
@@ -92,7 +92,7 @@ class Appendix:
         for text in paragraphs(cell.source):
             if name := HEADING.match(text) or LABEL.match(text):
                 self.label = name.groups()[-1].rstrip(".")
-            for fold in [] if FENCE.match(text) else folds_in(text):
+            for fold in [] if 0 in fences_in(text.splitlines()) else folds_in(text):
                 cell.source = cell.source.replace(fold[0], self.take_fold(fold[1] or "", fold[2].strip(), cell), 1)
         return [cell] if cell.source.strip() else []
 

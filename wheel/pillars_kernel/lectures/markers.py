@@ -16,8 +16,9 @@ A line is first reduced to its *shape*, with one symbol for each word and sign. 
 import re
 from difflib import get_close_matches
 from functools import cache
+from itertools import takewhile
 
-from .cells import FENCE
+from .code_blocks import LENIENT, code_blocks, placed_lines
 
 OWNERS = ("my", "our", "own", "speaker", "lecturer", "instructor", "teacher", "teaching", "lecture", "presenter")
 PREPOSITIONS = ("about", "for", "from", "on", "to")
@@ -100,24 +101,12 @@ def marker_in_line(line: str, is_code: bool = False) -> int | None:
 
 
 def prose_lines(text: str) -> list[tuple[int, str]]:
-    """The lines outside fenced code, with their places. A fence that is never closed is a slip, and hides no marker."""
-    lines: list[tuple[int, str]] = []
-    fenced: list[tuple[int, str]] = []
-    fence, is_directive = "", False
-    for found in re.finditer(r"[^\r\n]+", text):
-        line, bare = (found.start(), found[0]), re.sub(r"^[>\s]*(?:(?:[-+*]|\d+[.)])\s+)?", "", found[0]).rstrip()
-        if fence:
-            fenced.append(line)
-            if bare.startswith(fence) and not bare.strip(fence[0]):
-                lines += fenced if is_directive else []
-                fence = ""
-        elif opening := FENCE.match(bare):
-            # The book shows a block such as ```{note} as prose.
-            fence, fenced = opening[1], [line]
-            is_directive = bool(re.match(r"\{(?!code)", bare[opening.end() :]))
-        else:
-            lines.append(line)
-    return lines + (fenced if fence else [])
+    """The lines outside fenced code, with their places."""
+    # A fence that is never closed is a slip. After it, nobody can tell what is code, so no fence hides a marker.
+    blocks = takewhile(lambda block: block.is_closed, code_blocks(text, LENIENT))
+    # The book shows a block such as ```{note} as prose.
+    code = {at for block in blocks if not re.match(r"\{(?!code)", block.info) for at in block.lines}
+    return [(place, line) for at, (place, line) in enumerate(placed_lines(text)) if line and at not in code]
 
 
 def marker_in_text(text: str) -> int | None:

@@ -6,6 +6,8 @@ from difflib import get_close_matches
 from typing import Any
 from urllib.parse import unquote
 
+from nbformat import NotebookNode
+
 from .cells import HEADING, changed, plain
 from .edits import with_public_edits
 from .markers import RUST_TOKEN, is_label, marker_in_code, marker_in_text, prose_lines
@@ -60,7 +62,7 @@ def public_slide(keys: Any) -> Any:
 
 
 def private_part(cell: Any, start: int = 0) -> Any:
-    part = changed(cell, source=cell.source[start:], metadata=type(cell)({"tags": ["private"]}))
+    part = changed(cell, source=cell.source[start:], metadata=NotebookNode(tags=["private"]))
     part.pop("id", None)
     return part
 

@@ -4,10 +4,10 @@ import json
 import sys
 from dataclasses import astuple
 
-from .check import Node
+from .reading import notebook_of
 from .ties import updated
 
 if __name__ == "__main__":
-    cells = json.loads(sys.stdin.buffer.read(), object_hook=Node)
+    cells = notebook_of({"cells": json.load(sys.stdin.buffer)}).cells
     texts = {index: cell.source for index, cell in enumerate(cells) if cell.cell_type == "markdown"}
     print(json.dumps([(index, *astuple(updated(text, cells))) for index, text in texts.items()]))

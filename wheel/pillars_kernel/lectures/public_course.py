@@ -17,8 +17,9 @@ from .course import read_course
 from .edits import edits_file
 from .ignore_file import folded
 from .mistake import Mistake
-from .public_file import PRIVATE, Withheld, decoded, is_prose, is_rust, public_content
+from .public_file import PRIVATE, Withheld, is_prose, is_rust, public_content
 from .public_notebook import PublicNotebook
+from .reading import decoded
 from .script import CHAPTERS
 from .withheld import NOTEBOOKS, ON_PURPOSE, REQUIREMENTS, SOLUTIONS, course_root, why_withheld
 
@@ -209,12 +210,12 @@ class PublicCourse:
             return
 
         if is_rust(file):
-            code = decoded(content)
+            code = decoded(content, "replace")
             self.follow_code(code, folder)
             for path in [*references.modules(code, file.stem), *references.loaded(code), *references.strings(code)]:
                 self.add_code(joined(file.parent, path), folder)
         elif is_prose(file) and file.is_relative_to(self.folder):
-            self.follow_prose(decoded(content), file.parent, self.folder)
+            self.follow_prose(decoded(content, "replace"), file.parent, self.folder)
 
     def is_allowed(self, file: Path) -> bool:
         """Whether the file exists, and its path allows it to be published. If not, the reason is kept."""

@@ -5,6 +5,7 @@ from pathlib import Path
 
 from .markers import RUST_TOKEN, marker_in_code, marker_in_line, marker_in_text
 from .private import public_text
+from .reading import decoded
 from .withheld import SOLUTIONS
 
 PROSE_ENDINGS = (".md", ".markdown", ".qmd", ".rmd", ".txt")
@@ -26,7 +27,8 @@ class Withheld(Exception):
 def public_content(file: Path) -> bytes:
     """The file without its private notes. Raises `Withheld` if it has solutions, or notes whose end cannot be told."""
     content = file.read_bytes()
-    text, real = decoded(content), file.resolve()
+    # Text in an older encoding is still searched for private notes, whose markers are ASCII.
+    text, real = decoded(content, "replace"), file.resolve()
     if SOLUTION_MARKER.search(text):
         raise Withheld(SOLUTIONS)
     if real.name.lower().endswith((".ipynb", ".private.slides.html")) or TEXT_NOTEBOOK.search(text):
@@ -48,11 +50,6 @@ def is_rust(file: Path) -> bool:
 
 def is_prose(file: Path) -> bool:
     return file.resolve().suffix.lower() in PROSE_ENDINGS
-
-
-def decoded(content: bytes) -> str:
-    """Text in an older encoding is still searched for private notes, whose markers are ASCII."""
-    return content.decode("utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", "replace")
 
 
 def without_private_comments(code: str) -> str:

@@ -7,8 +7,10 @@ from collections import Counter
 from pathlib import Path
 from typing import Any
 
-from .cells import HEADING, cell_named, stated
-from .check import Node
+from nbformat import NotebookNode, from_dict
+from nbformat.v4 import writes
+
+from .cells import HEADING, cell_named, changed, stated
 from .confirmation import COMMENT
 from .edits import hash_of_code, public_records, saved
 from .front_matter import FRONT_MATTER, split_front_matter
@@ -17,7 +19,8 @@ from .mistake import Mistake
 from .private import public_cells, public_slide, public_text, shortened
 from .public_file import SOLUTION_MARKER
 from .quantities import PLACEHOLDER, options_of
-from .script import DECK, Beside, text_in
+from .reading import notebook_in, text_in
+from .script import DECK, Beside
 from .text import NOTES, blocks_of, entries_in
 from .ties import Tie, as_number, as_stored, updated
 from .unplayed import STATE
@@ -51,7 +54,7 @@ class PublicNotebook:
         has_answer = any(isinstance(it, dict) and it.get("solution") and "checksum" not in it for it in marks)
         return has_answer or any(SOLUTION_MARKER.search(cell.source) for cell in self.original.cells)
 
-    def cleaned(self, cell: Node) -> Node:
+    def cleaned(self, cell: NotebookNode) -> NotebookNode:
         metadata = {name: it for name, it in cell.metadata.items() if name not in ("execution", "trusted", STATE)}
         if stated(cell, "slides"):
             slides = [
@@ -59,7 +62,7 @@ class PublicNotebook:
             ]
             metadata["pillars"] = {**metadata["pillars"], "slides": slides}
 
-        copy = Node({**cell, "metadata": metadata})
+        copy = changed(cell, metadata=NotebookNode(metadata))
         if cell.cell_type == "code":
             outputs = [{**it, "execution_count": None} if "execution_count" in it else it for it in cell.outputs]
             copy.update(execution_count=None, outputs=outputs)
@@ -79,7 +82,7 @@ class PublicNotebook:
             numbers = cells_of_numbers(f"{keys['title']}\n{keys.get('text', '')}")
             named = [carrier, keys.get("cell"), keys.get("edit", "").partition(" ")[0], *numbers]
             if not self.shortened.isdisjoint(named):
-                cell = cell_named(carrier, self.cells, "at") if carrier else Node(EMPTY_CELL)
+                cell = cell_named(carrier, self.cells, "at") if carrier else from_dict(EMPTY_CELL)
                 written(keys, cell, self.cells, self.records, is_in_file=True)
         except Mistake:
             return False
@@ -87,10 +90,9 @@ class PublicNotebook:
 
     def content(self) -> bytes:
         """The file, in the layout that Jupyter writes."""
-        cells = [{**cell, "source": re.findall(r"[^\n]*\n|[^\n]+", cell.source)} for cell in self.cells]
         minor = max(self.original.get("nbformat_minor", 0), MINOR_WITH_IDS)
-        notebook = {"cells": cells, "metadata": self.metadata, "nbformat": 4, "nbformat_minor": minor}
-        return encoded(json.dumps(notebook, indent=1, sort_keys=True, ensure_ascii=False))
+        notebook = {"cells": self.cells, "metadata": self.metadata, "nbformat": 4, "nbformat_minor": minor}
+        return encoded(writes(from_dict(notebook)))
 
     def saved_edits(self) -> bytes | None:
         """The content of its file in `broken`, unless no public edit has outputs that fit the code."""
@@ -146,28 +148,26 @@ def encoded(text: str) -> bytes:
     return f"{text}\n".encode(errors="replace")
 
 
-def read_notebook(file: Path) -> Node:
+def read_notebook(file: Path) -> NotebookNode:
     """A notebook that cannot be read is an error. If it were left out, students would be told that it is obsolete."""
     try:
-        fields = json.loads(file.read_bytes())
-        cells = [Node({"metadata": {}, **cell}) for cell in fields["cells"]]
-        notebook = Node({"metadata": {}, **fields, "cells": cells})
-        is_valid = notebook.nbformat == 4 and isinstance(notebook.metadata, dict) and all(map(is_cell, cells))
-    except (ValueError, KeyError, TypeError):
+        notebook = notebook_in(file)
+        is_valid = notebook.nbformat == 4 and all(map(is_cell, notebook.cells))
+    except (ValueError, AttributeError, KeyError, TypeError):
         is_valid = False
     if not is_valid:
         raise Mistake(f"{file} is not a valid notebook: save it again in JupyterLab, or list it in .pillarsignore")
     return notebook
 
 
-def is_cell(cell: Node) -> bool:
+def is_cell(cell: NotebookNode) -> bool:
     outputs = cell.outputs if cell.cell_type == "code" else []
-    has_outputs = isinstance(outputs, list) and all(isinstance(output, dict) for output in outputs)
-    has_tags = isinstance(cell.metadata, dict) and isinstance(cell.metadata.get("tags", []), list)
+    has_outputs = isinstance(outputs, list) and all(it.output_type != "stream" or "text" in it for it in outputs)
+    has_tags = isinstance(cell.metadata.get("tags", []), list)
     return has_outputs and has_tags and isinstance(cell.source, str) and isinstance(cell.get("id", ""), str)
 
 
-def give_ids(cells: list[Node]) -> None:
+def give_ids(cells: list[NotebookNode]) -> None:
     """Gives each cell that has no id of its own one that follows from its text, so that links to it survive an insertion."""
     repeats = Counter(cell.source for cell in cells)
     taken, seen = {cell.get("id") for cell in cells}, set()

@@ -3,16 +3,19 @@
 import glob
 import html
 import re
+from collections.abc import Iterator
+from typing import Any
 from urllib.parse import unquote
+
+from markdown_it import MarkdownIt
 
 from .markers import RUST_TOKEN
 
-LINK = re.compile(
-    r"""\]\(\s*(?:<([^>\n]+)>|((?:[^\s()]|\([^\s()]*\))+))"""  # [text](path), or ![text](<a path>)
-    r"""|^[> \t]*\[[^\]\n]+\]:\s*(?:<([^>\n]+)>|(\S+))"""  # [label]: path
-    r"""|\b(?i:src|href|poster)\s*=\s*(?:"([^"]+)"|'([^']+)'|([^\s>]+))"""
-    r"""|\{(?:figure|image)\}[ \t]+(\S+)""",
-    re.MULTILINE,
+# A link also counts if it is indented, or stands between tags such as those of a fold.
+MARKDOWN = MarkdownIt("commonmark").disable(["code", "html_block"])
+# In an HTML tag, or in a directive of the book.
+OTHER_ADDRESS = re.compile(
+    r"""\b(?i:src|href|poster)\s*=\s*(?:"([^"]+)"|'([^']+)'|([^\s>]+))|\{(?:figure|image)\}[ \t]+(\S+)"""
 )
 COMMENT = re.compile(r"(?s)<!--.*?-->")
 LOAD = re.compile(r"(?m)^[ \t]*:load[ \t]+(.+)")
@@ -22,9 +25,19 @@ PLACEHOLDER = re.compile(r"\{[^{}]*\}")
 
 def linked(markdown: str) -> list[str]:
     """The addresses of links and pictures. One in a comment is on no page, so it does not count."""
-    addresses = ("".join(groups) for groups in LINK.findall(COMMENT.sub("", markdown)))
-    unescaped = (html.unescape(re.sub(r"\\([^\w\s]|_)", r"\1", address)) for address in addresses)
-    return [unquote(re.split("[#?]", address)[0]) for address in unescaped]
+    text = COMMENT.sub("", markdown)
+    others = (html.unescape("".join(groups)) for groups in OTHER_ADDRESS.findall(text))
+    return [unquote(re.split("[#?]", address)[0]) for address in (*markdown_addresses(text), *others)]
+
+
+def markdown_addresses(text: str) -> Iterator[str]:
+    definitions: dict[str, Any] = {}
+    for block in MARKDOWN.parse(text, definitions):
+        # The book shows a block such as ```{note} as prose.
+        if block.type == "fence" and block.info.startswith("{"):
+            yield from markdown_addresses(block.content)
+        yield from (str(it.attrs[key]) for it in block.children or [] for key in ("href", "src") if key in it.attrs)
+    yield from (definition["href"] for definition in definitions.get("references", {}).values())
 
 
 def quoted_data(markdown: str) -> list[str]:

@@ -1,6 +1,4 @@
-"""The written slides of a notebook, from its deck file and its cells' metadata, and what is wrong with them.
-
-`pillars check` runs this without any package, so it and its imports use only Python's standard library."""
+"""The written slides of a notebook, from its deck file and its cells' metadata, and what is wrong with them."""
 
 import sys
 from dataclasses import dataclass, field
@@ -14,6 +12,7 @@ from .front_matter import KEYS, split_front_matter
 from .mistake import Mistake
 from .private import public_cells, public_slide
 from .quantities import without_source
+from .reading import decoded, text_in
 from .text import Entry, entries_in
 from .ties import with_numbers
 from .watched import earlier_fingerprints, fingerprints
@@ -35,15 +34,6 @@ def originals_of(file: Path, notebook: Any) -> list[Path]:
     return [folder / f"{name}.ipynb" for folder in (file.parent, *CHAPTERS) if name]
 
 
-def text_in(file: Path) -> str:
-    content = file.read_bytes()
-    try:
-        text = content.decode("utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig")
-    except UnicodeError:
-        raise Mistake(f"{file} is not in UTF-8: save it again with that encoding") from None
-    return text.replace("\r\n", "\n")
-
-
 @dataclass
 class Beside:
     """What other files hold for a notebook: its deck, and the outputs of its edits."""
@@ -62,7 +52,7 @@ class Beside:
         records: list[Any] = next(filter(None, (saved(it, notebook) for it in (file, *originals))), [])
 
         if deck and not name:
-            has_settings = b"```slide" in deck.read_bytes().replace(b"\0", b"").lower()
+            has_settings = "```slide" in decoded(deck.read_bytes(), "replace").lower()
             if not has_settings or any(stated(cell, "slides") for cell in notebook.cells):
                 return Beside(None, records, stranger=deck)
         return Beside(deck, records)

@@ -1,11 +1,11 @@
 """A deck as Markdown: a heading for each slide, its settings in a fenced block, and then its text."""
 
 import re
-from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from .cells import FENCE, HEADING
+from .cells import HEADING
+from .code_blocks import fences_in
 from .markers import marker_in_text
 from .mistake import Mistake
 from .private import says_private
@@ -71,34 +71,31 @@ def value_of(name: str, text: str) -> Any:
 def blocks_of(text: str, file: str) -> list[tuple[int, str]]:
     """The lines with their numbers, without comments. Fenced code counts as one line."""
     blocks: list[tuple[int, str]] = []
-    lines = enumerate(text.splitlines(), 1)
-    for number, line in lines:
-        rest, place = (text for _, text in lines), f"{file}, line {number}"
-        if fence := FENCE.match(line):
-            blocks.append((number, fenced(line, fence[1], rest, place)))
+    lines, at = text.splitlines(), 0
+    fences = fences_in(lines)
+    while at < len(lines):
+        start, place = at, f"{file}, line {at + 1}"
+        if fence := fences.get(start):
+            if not fence.is_closed:
+                raise Mistake(f"{place}: end this block with {fence.markup}")
+            block, at = "\n".join(lines[start : fence.lines.stop]), fence.lines.stop
         else:
-            blocks.append((number, uncommented(line, rest, place)))
+            block, at = uncommented(lines, start, place)
+            # A fence that begins in a comment hides nothing after it.
+            if any(fences[it].lines.stop > at for it in range(start, at) if it in fences):
+                fences = fences_in([""] * at + lines[at:])
+        blocks.append((start + 1, block))
     return blocks
 
 
-def fenced(block: str, fence: str, rest: Iterator[str], place: str) -> str:
-    for line in rest:
-        block += f"\n{line}"
-        if re.fullmatch(rf"\s*{fence}+\s*", line):
-            return block
-        # Otherwise the end of the next block would pass for that of this one.
-        if re.fullmatch(rf"\s*{fence} *\w+\s*", line):
-            break
-    raise Mistake(f"{place}: end this block with {fence}")
-
-
-def uncommented(text: str, rest: Iterator[str], place: str) -> str:
+def uncommented(lines: list[str], start: int, place: str) -> tuple[str, int]:
+    """The line without its comments, which may go on in the lines below it, and the index of the next line."""
+    text, end = lines[start], start + 1
     while "<!--" in CODE_OR_COMMENT.sub("", text):
-        line = next(rest, None)
-        if line is None or "<!--" in line.partition("-->")[0]:
+        if end == len(lines) or "<!--" in lines[end].partition("-->")[0]:
             raise Mistake(f"{place}: end this block with -->")
-        text += f"\n{line}"
-    return CODE_OR_COMMENT.sub(r"\1", text)
+        text, end = f"{text}\n{lines[end]}", end + 1
+    return CODE_OR_COMMENT.sub(r"\1", text), end
 
 
 def resembles_private_marker(block: str) -> bool:

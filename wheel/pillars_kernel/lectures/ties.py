@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from .cells import cell_named, changed, printed_by
+from .code_blocks import between_code
 from .mistake import Mistake
 from .private import Warn
 from .quantities import MEASURED, PLACEHOLDER, number_for, options_of, places_of
@@ -17,8 +18,7 @@ from .quantities import MEASURED, PLACEHOLDER, number_for, options_of, places_of
 STORED = r"""<span\s+data-tie=(?P<quote>["'])(?P<words>(?:(?!(?P=quote)).)*)(?P=quote)\s*>(?P<number>[^<]*)</span>"""
 IN_PARAGRAPH = r"(?:(?!\n[ \t\r]*\n).)"
 CODE = (
-    r"^[ \t>]*(?:[-+*] +|\d+[.)] +)?(?P<fence>`{3,}(?![^\n]*`)|~{3,}).*?(?:\n[ \t>]*(?P=fence)[`~]*[ \t\r]*$|\Z)"
-    rf"|(?<!`)(?P<ticks>`+)(?!`){IN_PARAGRAPH}*?(?<!`)(?P=ticks)(?!`)"
+    rf"(?<!`)(?P<ticks>`+)(?!`){IN_PARAGRAPH}*?(?<!`)(?P=ticks)(?!`)"
     r"|<(?P<element>code|pre|script|style)\b.*?</(?P=element)>|<!--.*?-->"
 )
 # A formula, the description of a picture, the address of a link and an HTML tag cannot contain a span.
@@ -33,7 +33,6 @@ PART = re.compile(
 )
 # TeX has `{{#1}}` and `{{\#S}}`, and templates have `{{#each}}`.
 OTHER_SYNTAX = re.compile(r"\\#|#\w")
-LIST_ITEM = re.compile(r" {0,3}(?:[-+*]|\d+[.)])\s")
 
 
 @dataclass
@@ -69,24 +68,10 @@ def typed_ties(text: str) -> list[str]:
     return [it[0] for it in found if options_of(it) or not OTHER_SYNTAX.search(it[0])]
 
 
-def is_indented_code(text: str, place: int) -> bool:
-    """Indented lines are code if they begin a block, unless they continue an item of a list."""
-    lines = f"{text[:place]}x".expandtabs(4).split("\n")
-    indented = []
-    while lines and (lines[-1].startswith("    ") or not lines[-1].strip()):
-        indented.append(lines.pop())
-    if not lines:
-        return True
-
-    follows_blank_line = any(not line.strip() for line in indented)
-    paragraph = re.split(r"\n\s*\n(?=\S)", "\n".join(lines))[-1]
-    return follows_blank_line and not any(map(LIST_ITEM.match, paragraph.split("\n")))
-
-
 def ties_in(text: str, refuse: Warn) -> Iterator[tuple[re.Match[str], Tie]]:
     """Each tie with its place. `refuse` gets a sentence for each one that cannot work where it stands."""
-    for part in PART.finditer(text):
-        if not ("data-tie" in part[0] or typed_ties(part[0])) or is_indented_code(text, part.start()):
+    for part in (part for start, end in between_code(text) for part in PART.finditer(text, start, end)):
+        if not ("data-tie" in part[0] or typed_ties(part[0])):
             continue
 
         if part["typed"]:

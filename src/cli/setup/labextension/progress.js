@@ -128,8 +128,11 @@ export class Progress {
     const raw = atob(content);
     const bytes = new Uint8Array(raw.length);
     for (let at = 0; at < raw.length; at++) bytes[at] = raw.charCodeAt(at);
-    const encoding = { 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0]] ?? "utf-8";
-    return new TextDecoder(encoding).decode(bytes).replaceAll("\r\n", "\n");
+    // Unlike a TextDecoder, a FileReader takes the encoding from a byte order mark.
+    const reader = new FileReader();
+    reader.readAsText(new Blob([bytes]));
+    await new Promise((resolve) => reader.addEventListener("loadend", resolve));
+    return String(reader.result).replaceAll("\r\n", "\n");
   }
 
   /** The summary of a file that has not changed since it was last read. @param {File} file */
