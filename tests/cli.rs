@@ -478,7 +478,7 @@ fn a_notebook_that_does_not_fit() {
     // The library is there or is built with all the room it needs.
     assert!(
         Command::new(PILLARS)
-            .args(["install", "--no-analyzer", "--no-polars", "--prefix", "env"])
+            .args(["install", "--no-polars", "--prefix", "env"])
             .env("PILLARS_HOME", HOME)
             .env("PILLARS_QUICK", "1")
             .current_dir(&dir.0)

@@ -52,9 +52,6 @@ pub struct Install {
     /// Install only the kernelspec; the first cell in JupyterLab, or a later `pillars install`, builds the library
     #[arg(long)]
     no_library: bool,
-    /// Has no effect: completion needs no program of its own
-    #[arg(long, hide = true)]
-    no_analyzer: bool,
     /// Do not compile polars; the first cell that uses it waits until it is compiled
     #[arg(long)]
     no_polars: bool,
