@@ -345,6 +345,22 @@ fn nan_and_infinity_are_read_and_written_back() {
 }
 
 #[test]
+fn a_notebook_may_begin_with_a_byte_order_mark() {
+    let dir = scratch("byte-order-mark");
+    let marked = |cell: &str| format!("\u{feff}{}", notebook_of(&[cell]));
+    fs::write(dir.join("b.ipynb"), marked("fn six() -> u8 { 6 }")).unwrap();
+    fs::write(dir.join("a.ipynb"), marked(":load b.ipynb\nsix( ) * 7")).unwrap();
+    expect(&dir, &["fmt", "a.ipynb"], 0, "formatted 1 cell");
+    assert_eq!(
+        fs::read_to_string(dir.join("a.ipynb")).unwrap(),
+        marked(":load b.ipynb\nsix() * 7")
+    );
+    expect(&dir, &["run", "--in-place", "a.ipynb"], 0, "");
+    let ran = read_notebook(&dir.join("a.ipynb"));
+    assert_eq!(ran["cells"][0]["outputs"][0]["data"]["text/plain"][0], "42");
+}
+
+#[test]
 fn lint_asks_for_the_tags_of_collapsed_cells_and_adds_them() {
     let dir = scratch("tags");
     let chapter = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/00-pillars.ipynb");

@@ -15,6 +15,9 @@ mod document;
 #[allow(dead_code, reason = "the program's own file")]
 #[path = "../../src/cli/files.rs"]
 mod files;
+#[allow(dead_code, reason = "the program's own file")]
+#[path = "../../src/cli/notebook/python.rs"]
+mod python;
 mod setup {
     pub mod kernel_spec {
         pub const DEFAULT_NAME: &str = "pillars";

@@ -71,6 +71,20 @@ pub fn hash(text: &str) -> u64 {
     })
 }
 
+/// Whether a file or folder is not hidden, as Jupyter's checkpoints and the backups of updates are.
+pub fn is_visible(entry: &walkdir::DirEntry) -> bool {
+    !entry.file_name().as_encoded_bytes().starts_with(b".")
+}
+
+/// The error of a walk through folders, with its cause told once.
+pub fn unreadable_folder(error: walkdir::Error) -> anyhow::Error {
+    let cause = error.io_error().map_or_else(|| error.to_string(), ToString::to_string);
+    anyhow::anyhow!(
+        "cannot read the folder {}: {cause}",
+        error.path().unwrap_or(Path::new(".")).display()
+    )
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

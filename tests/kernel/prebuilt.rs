@@ -325,21 +325,14 @@ fn words_of_polars() -> BTreeSet<String> {
     let metadata: serde_json::Value = serde_json::from_slice(&metadata.stdout).unwrap();
     let packages = metadata["packages"].as_array().unwrap().iter();
     let polars = packages.filter(|package| package["name"].as_str().unwrap().starts_with("polars"));
-    let mut folders: Vec<_> = polars
-        .map(|package| Path::new(package["manifest_path"].as_str().unwrap()).with_file_name("src"))
-        .collect();
+    let folders = polars
+        .map(|package| Path::new(package["manifest_path"].as_str().unwrap()).with_file_name("src"));
     let mut words = BTreeSet::new();
-    while let Some(folder) = folders.pop() {
-        for path in fs::read_dir(folder).into_iter().flatten().map(|entry| entry.unwrap().path()) {
-            if path.is_dir() {
-                folders.push(path);
-                continue;
-            }
-            let text = fs::read_to_string(&path).unwrap_or_default();
-            let split = text.split(|c: char| !c.is_alphanumeric() && c != '_');
-            let is_name = |word: &&str| word.starts_with(|c: char| c.is_alphabetic() || c == '_');
-            words.extend(split.filter(is_name).filter(|word| *word != "_").map(str::to_owned));
-        }
+    for entry in folders.flat_map(walkdir::WalkDir::new).flatten() {
+        let text = fs::read_to_string(entry.path()).unwrap_or_default();
+        let split = text.split(|c: char| !c.is_alphanumeric() && c != '_');
+        let is_name = |word: &&str| word.starts_with(|c: char| c.is_alphabetic() || c == '_');
+        words.extend(split.filter(is_name).filter(|word| *word != "_").map(str::to_owned));
     }
     // Where a keyword stands for a name, rustc reads no further.
     let keywords = "abstract as async await become box break const continue crate do dyn else enum extern false final fn \

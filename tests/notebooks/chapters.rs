@@ -204,9 +204,8 @@ fn the_program_knows_the_digest_of_each_chapter() {
     let known = std::fs::read_to_string(root().join("src/cli/setup/chapters.sha256")).unwrap();
     assert_eq!(known.lines().count(), chapters().len());
     for path in chapters() {
-        let digest = pillars_prebuild::hex(&<sha2::Sha256 as sha2::Digest>::digest(
-            std::fs::read(&path).unwrap(),
-        ));
+        let digest =
+            hex::encode(<sha2::Sha256 as sha2::Digest>::digest(std::fs::read(&path).unwrap()));
         let line = format!("{digest}  notebooks/{}", path.file_name().unwrap().display());
         assert!(
             known.contains(&line),

@@ -76,17 +76,13 @@ fn players_in(file: &Path) -> BTreeSet<String> {
 }
 
 fn files_with_outputs(folder: &Path) -> Vec<PathBuf> {
-    let mut files = vec![];
-    for path in fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
-        let extension = if folder.ends_with("broken") { "json" } else { "ipynb" };
-        if path.is_dir() && !path.ends_with(".ipynb_checkpoints") {
-            files.extend(files_with_outputs(&path));
-        } else if path.extension().is_some_and(|it| it == extension) {
-            files.push(path);
-        }
-    }
-    files.sort();
-    files
+    let walk = walkdir::WalkDir::new(folder).sort_by_file_name().into_iter();
+    let entries = walk.filter_entry(|entry| entry.file_name() != ".ipynb_checkpoints");
+    let has_outputs = |path: &PathBuf| {
+        let extension = if path.with_file_name("").ends_with("broken") { "json" } else { "ipynb" };
+        path.extension().is_some_and(|it| it == extension)
+    };
+    entries.map(|entry| entry.unwrap().into_path()).filter(has_outputs).collect()
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Reads the sources.
 
 use std::path::{Path, PathBuf};
+use walkdir::WalkDir;
 
 pub fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).canonicalize().unwrap()
@@ -9,21 +10,16 @@ pub fn root() -> PathBuf {
 /// All Rust sources below a folder, as paths from the root, with their text.
 pub fn sources(folder: &str) -> Vec<(String, String)> {
     let mut found = Vec::new();
-    visit(&root().join(folder), &mut found);
-    assert!(!found.is_empty(), "nothing in {folder}");
-    found.sort();
-    found
-}
-
-fn visit(folder: &Path, found: &mut Vec<(String, String)>) {
-    for path in std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
-        if path.is_dir() {
-            visit(&path, found);
-        } else if path.extension().is_some_and(|extension| extension == "rs") {
+    for entry in WalkDir::new(root().join(folder)) {
+        let path = entry.unwrap().into_path();
+        if path.extension().is_some_and(|extension| extension == "rs") {
             let name = path.strip_prefix(root()).unwrap().to_str().unwrap().to_owned();
             found.push((name, std::fs::read_to_string(&path).unwrap()));
         }
     }
+    assert!(!found.is_empty(), "nothing in {folder}");
+    found.sort();
+    found
 }
 
 /// The code of a source: without comments and without what follows its unit tests.

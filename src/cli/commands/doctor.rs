@@ -53,6 +53,7 @@ enum Finding {
 }
 
 use Finding::{Fine, Note, Problem};
+use walkdir::WalkDir;
 
 type Check = fn() -> Finding;
 
@@ -317,13 +318,9 @@ fn first_line(command: &mut Command) -> Option<String> {
 }
 
 fn bytes_below(dir: &Path) -> u64 {
-    let Ok(entries) = fs::read_dir(dir) else { return 0 };
-    let size = |entry: fs::DirEntry| match entry.metadata() {
-        Ok(data) if data.is_dir() => bytes_below(&entry.path()),
-        Ok(data) => data.len(),
-        Err(_) => 0,
-    };
-    entries.flatten().map(size).sum()
+    let entries = WalkDir::new(dir).min_depth(1).into_iter().flatten();
+    let files = entries.filter(|entry| !entry.file_type().is_dir());
+    files.filter_map(|file| Some(file.metadata().ok()?.len())).sum()
 }
 
 /// The free disk space, from `df -Pk`, whose output is the same on all systems.

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use anyhow::{Result, anyhow, bail};
 use pillars_prebuild::source_root;
-use serde_json::json;
+use toml::Value;
 
 use crate::files::{hint, write_whole};
 
@@ -32,6 +32,7 @@ pub fn set_up(folder: &Path, name: &str) -> Result<()> {
             dependency(&root)
         ),
     };
+    let old: toml::Table = old.parse().unwrap_or_default();
     let files: BTreeSet<&str> =
         listed(&old).filter(|file| folder.join(file).is_file()).chain([name]).collect();
     let write = |path: &Path, content: &[u8]| {
@@ -61,29 +62,29 @@ pub fn set_up(folder: &Path, name: &str) -> Result<()> {
 }
 
 fn dependency(root: &Path) -> String {
-    let library = json!(root.join("src/library/pillars").to_string_lossy());
+    let library = Value::from(&*root.join("src/library/pillars").to_string_lossy());
     format!("pillars = {{ package = \"pillars-course\", path = {library} }}")
 }
 
-/// The files of an earlier manifest, which lists them as members or as test targets.
-fn listed(manifest: &str) -> impl Iterator<Item = &str> {
-    manifest.lines().filter_map(|line| {
-        let member =
-            line.strip_prefix("    \"").and_then(|it| it.strip_prefix(PACKAGES)?.strip_prefix('/'));
-        member.or(line.strip_prefix("path = \""))?.trim_end_matches(',').strip_suffix('"')
-    })
+/// The files whose packages are the members of a manifest.
+fn listed(manifest: &toml::Table) -> impl Iterator<Item = &str> {
+    let members = manifest.get("workspace").and_then(|it| it.get("members")?.as_array());
+    let members = members.into_iter().flatten();
+    members.filter_map(|member| member.as_str()?.strip_prefix(PACKAGES)?.strip_prefix('/'))
 }
 
 fn workspace(files: &BTreeSet<&str>) -> String {
-    let members: String =
-        files.iter().map(|file| format!("    \"{PACKAGES}/{file}\",\n")).collect();
+    let members: String = files
+        .iter()
+        .map(|file| format!("    {},\n", Value::from(format!("{PACKAGES}/{file}"))))
+        .collect();
     format!("{MARK}\n\n[workspace]\nresolver = \"3\"\nmembers = [\n{members}]\n")
 }
 
 /// A solution is a library, because that needs no `main`, and a plain `cargo check` checks it. A package has only one.
 fn package_of(root: &Path, file: &Path, number: usize) -> String {
     // With a relative path, the compiler's messages would name the way through the package's folder.
-    let file = json!(file.to_string_lossy());
+    let file = Value::from(&*file.to_string_lossy());
     format!(
         "[package]\nname = \"solution{number}\"\nedition = \"2024\"\n\n[lib]\npath = {file}\n\n\
          [dependencies]\n{}\n\n# Only the judge calls `solution`.\n[lints.rust]\ndead_code = \"allow\"\n",

@@ -1,7 +1,6 @@
 //! The file that marks a course archive. It has the version of the format, the edition, and the SHA-256 hash of each other file.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::io::Read;
 
 use anyhow::{Result, anyhow, ensure};
@@ -69,8 +68,5 @@ impl Manifest {
 }
 
 pub fn hash(content: &[u8]) -> String {
-    Sha256::digest(content).iter().fold(String::new(), |mut text, byte| {
-        _ = write!(text, "{byte:02x}");
-        text
-    })
+    hex::encode(Sha256::digest(content))
 }

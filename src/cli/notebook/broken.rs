@@ -5,7 +5,6 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -121,10 +120,7 @@ fn compile_error(cell: &Value) -> Option<&Value> {
 fn hash_of_code(cells: &[Value]) -> String {
     let code = cells.iter().filter(|cell| cell["cell_type"] == "code");
     let sources: Vec<&str> = code.filter_map(|cell| cell["source"].as_str()).collect();
-    Sha256::digest(sources.join("\0")).iter().fold(String::new(), |mut text, byte| {
-        _ = write!(text, "{byte:02x}");
-        text
-    })
+    hex::encode(Sha256::digest(sources.join("\0")))
 }
 
 /// A cell with only its id and what a page shows of its outputs. Notices and numbers of cells concern one session.

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use pillars_jupyter::non_finite;
+use pillars_parse::utf8;
 use pillars_prebuild::Environment;
 use serde_json::{Value, json};
 
@@ -51,7 +52,7 @@ impl Document {
     /// Reads a notebook that need not run.
     pub fn parse_for_any_kernel(path: &Path, text: &str) -> Result<Self> {
         let name = path.display();
-        let mut root = non_finite::parse(text).map_err(|error| {
+        let mut root = non_finite::parse(utf8::without_mark(text)).map_err(|error| {
             anyhow!("{name} is not a valid notebook: {}", non_finite::fault(&error))
         })?;
         check_version(&root).with_context(|| format!("cannot run {name}"))?;

@@ -1,6 +1,6 @@
 //! Runs notebooks, each in its own kernel, several at the same time.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::ffi::OsString;
 use std::fs;
 use std::io::{Write as _, stderr};
@@ -17,7 +17,9 @@ use pillars_prebuild::{Environment, source_root};
 use pillars_unix::{SignalKind, signals};
 use serde_json::Value;
 use tokio::task::{JoinSet, LocalSet};
+use walkdir::{DirEntry, WalkDir};
 
+use crate::files::{is_visible, unreadable_folder};
 use crate::notebook::document::{Document, cell_name, has_tag};
 use crate::notebook::outputs::{self, Outputs, plain};
 use crate::notebook::session::{self, Ending, Session};
@@ -289,25 +291,19 @@ pub fn notebooks(path: &Path) -> Result<Vec<(PathBuf, PathBuf)>> {
         )]);
     }
     let mut found = Vec::new();
-    let (mut folders, mut seen) = (vec![path.to_owned()], BTreeSet::new());
-    while let Some(folder) = folders.pop() {
-        // A link may lead to a folder that has already been searched.
-        if !seen.insert(fs::canonicalize(&folder).unwrap_or_else(|_| folder.clone())) {
+    // Links come last, because the folder to which one leads may also be found by its own name.
+    let (mut starts, mut seen) = (VecDeque::from([path.to_owned()]), BTreeSet::new());
+    let mut is_new = |folder: &Path| seen.insert(fs::canonicalize(folder).unwrap_or_default());
+    while let Some(start) = starts.pop_front() {
+        if !is_new(&start) {
             continue;
         }
-        let entries = fs::read_dir(&folder)
-            .with_context(|| format!("cannot read the folder {}", folder.display()))?;
-        for entry in entries {
-            let entry = entry?.path();
-            let hidden =
-                entry.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'));
-            if hidden {
-                continue;
-            }
+        let is_wanted =
+            |it: &DirEntry| is_visible(it) && (!it.file_type().is_dir() || is_new(it.path()));
+        for entry in WalkDir::new(&start).min_depth(1).into_iter().filter_entry(is_wanted) {
+            let entry = entry.map_err(unreadable_folder)?.into_path();
             if entry.is_dir() {
-                // Links come last, because the folder to which they lead may also be found by its own name.
-                let at = if entry.is_symlink() { 0 } else { folders.len() };
-                folders.insert(at, entry);
+                starts.extend(entry.is_symlink().then_some(entry));
             } else if entry.extension().is_some_and(|extension| extension == "ipynb") {
                 let name = entry.strip_prefix(path).unwrap_or(&entry).to_owned();
                 found.push((entry, name));

@@ -1,10 +1,9 @@
 //! Reads notebooks that jupytext has saved as text: Markdown, MyST, and Rust files with `// %%` between the cells.
 
-use std::fs;
 use std::path::Path;
 
 use anyhow::{Result, anyhow, bail};
-use pillars_parse::tokens;
+use pillars_parse::{tokens, utf8};
 use serde_json::{Value, json};
 
 use crate::notebook::document::Document;
@@ -31,9 +30,9 @@ pub fn open(path: &Path) -> Result<Document> {
         return Document::open(path);
     }
     let name = path.display();
-    let text = fs::read_to_string(path)
+    let text = utf8::read(path)
         .map_err(|error| anyhow!("cannot read the notebook {name}: {error}; check the path"))?;
-    let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+    let text = text.replace("\r\n", "\n");
     let is_rust = path.extension().is_some_and(|end| end == "rs");
     let (metadata, body) = header(&text, if is_rust { "// ---" } else { "---" });
     let cells = if is_rust { percent(body) } else { markdown(body) };

@@ -10,8 +10,10 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
+use walkdir::{DirEntry, WalkDir};
 
 use crate::commands::chapters;
+use crate::files::is_visible;
 use crate::notebook::session::RuntimeDir;
 use crate::setup::jupyterlab;
 use crate::update::folder::BACKUPS;
@@ -69,18 +71,11 @@ pub fn sign(folder: &Path, mut jupyter: Command) -> Result<()> {
 /// The notebooks down to `depth` levels of subfolders. Hidden names, and so the backups, are left out, as are links to
 /// folders.
 fn notebooks_in(folder: &Path, depth: usize) -> Vec<PathBuf> {
-    let mut found = vec![];
-    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
-        let path = entry.path();
-        if entry.file_name().as_encoded_bytes().starts_with(b".") {
-            continue;
-        } else if depth > 0 && entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            found.extend(notebooks_in(&path, depth - 1));
-        } else if path.extension().is_some_and(|it| it == "ipynb") && path.is_file() {
-            found.push(path);
-        }
-    }
-    found
+    let walk = WalkDir::new(folder).min_depth(1).max_depth(depth + 1);
+    let paths = walk.into_iter().filter_entry(is_visible).flatten().map(DirEntry::into_path);
+    paths
+        .filter(|path| path.extension().is_some_and(|it| it == "ipynb") && path.is_file())
+        .collect()
 }
 
 /// The versions of a notebook that updates have saved. A course keeps them in the parent of its folder `notebooks`.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use pillars_prebuild::hex;
+use pillars_parse::utf8;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
@@ -66,9 +66,9 @@ pub fn canonical(value: &Value) -> String {
 }
 
 pub fn plain_text(text: &str) -> String {
-    text.trim_start_matches('\u{feff}').replace("\r\n", "\n")
+    utf8::without_mark(text).replace("\r\n", "\n")
 }
 
 pub fn short_hash(bytes: &[u8], digits: usize) -> String {
-    hex(&Sha256::digest(bytes)[..digits / 2])
+    hex::encode(&Sha256::digest(bytes)[..digits / 2])
 }

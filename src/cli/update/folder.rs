@@ -5,8 +5,9 @@ use std::io;
 use std::path::{Component, Path, PathBuf};
 
 use anyhow::{Result, anyhow, bail, ensure};
+use walkdir::WalkDir;
 
-use crate::files::{hint, write_whole};
+use crate::files::{hint, is_visible, write_whole};
 
 /// The subfolder with the backups of updates.
 pub const BACKUPS: &str = ".pillars-updates";
@@ -108,19 +109,12 @@ impl Folder {
 
     /// The notebooks in a subfolder and below it, without hidden ones such as checkpoints and backups.
     pub fn notebooks(&self, below: &str) -> Vec<String> {
-        let mut found = vec![];
-        for entry in fs::read_dir(self.0.join(below)).into_iter().flatten().flatten() {
-            let (Ok(name), Ok(kind)) = (entry.file_name().into_string(), entry.file_type()) else {
-                continue;
-            };
-            if name.starts_with('.') {
-                continue;
-            } else if kind.is_dir() {
-                found.extend(self.notebooks(&format!("{below}{name}/")));
-            } else if kind.is_file() && name.ends_with(".ipynb") {
-                found.push(format!("{below}{name}"));
-            }
-        }
+        let walk =
+            WalkDir::new(self.0.join(below)).min_depth(1).into_iter().filter_entry(is_visible);
+        let files = walk.flatten().filter(|entry| entry.file_type().is_file());
+        let names =
+            files.filter_map(|it| Some(it.path().strip_prefix(&self.0).ok()?.to_str()?.to_owned()));
+        let mut found: Vec<String> = names.filter(|name| name.ends_with(".ipynb")).collect();
         found.sort();
         found
     }

@@ -25,7 +25,7 @@ pub fn is_notebook(path: &str) -> bool {
 pub fn parse(path: &str, bytes: &[u8]) -> Result<Document> {
     let text = str::from_utf8(bytes).ok();
     let text = text.with_context(|| format!("{path} is not UTF-8: save it again as UTF-8"))?;
-    Document::parse_for_any_kernel(Path::new(path), text.trim_start_matches('\u{feff}'))
+    Document::parse_for_any_kernel(Path::new(path), text)
 }
 
 pub fn version(notebook: &Document) -> Version {

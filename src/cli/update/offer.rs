@@ -7,6 +7,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
+use walkdir::WalkDir;
 
 use super::bases::{STAMP, Stored};
 use super::cell::{give_ids, short_hash};
@@ -16,6 +17,7 @@ use super::fingerprint::Version;
 use super::notebook::{self, is_notebook};
 use super::record::{Entry, Source};
 use crate::course_archive::{Course, Edition};
+use crate::files::unreadable_folder;
 use crate::notebook::document::{Document, WITH_IDS};
 use crate::notebook::spoilers::{self, Spoilers};
 
@@ -212,19 +214,19 @@ pub fn deck_of(originals: &Path, notebook: &str) -> Vec<String> {
 
 /// The files below a subfolder, by their paths from `root`. Hidden files are the user's or Jupyter's.
 pub fn file_names(root: &Path, below: &str, left_out: &[&str]) -> Result<Vec<String>> {
-    let folder = root.join(below);
+    let is_offered = |path: &Path| {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        !name.starts_with('.') && name != "__pycache__" && !left_out.contains(&&*name)
+    };
     let mut names = vec![];
-    for entry in
-        fs::read_dir(&folder).with_context(|| format!("cannot read {}", folder.display()))?
-    {
-        let entry = entry?;
-        let name = entry.file_name().to_string_lossy().into_owned();
-        if name.starts_with('.') || name == "__pycache__" || left_out.contains(&name.as_str()) {
-            continue;
-        } else if entry.path().is_dir() {
-            names.extend(file_names(root, &format!("{below}{name}/"), left_out)?);
-        } else {
-            names.push(format!("{below}{name}"));
+    let walk = WalkDir::new(root.join(below)).min_depth(1).follow_links(true);
+    for entry in walk.into_iter().filter_entry(|entry| is_offered(entry.path())) {
+        match entry {
+            Ok(entry) if entry.file_type().is_dir() => {}
+            Ok(file) => names.push(file.path().strip_prefix(root)?.to_string_lossy().into_owned()),
+            // An editor's lock may be a hidden link that leads nowhere.
+            Err(error) if error.depth() > 0 && !error.path().is_none_or(is_offered) => {}
+            Err(error) => return Err(unreadable_folder(error)),
         }
     }
     names.sort();

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, Result, anyhow, ensure};
+use pillars_parse::utf8;
 use serde_json::{Value, json};
 
 use super::fingerprint::Version;
@@ -57,8 +58,7 @@ impl Record {
             )
         };
         let text = String::from_utf8_lossy(&bytes);
-        let root: Value =
-            serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| damaged())?;
+        let root: Value = serde_json::from_str(utf8::without_mark(&text)).map_err(|_| damaged())?;
         ensure!(
             root["version"].as_u64().ok_or_else(damaged)? <= FORMAT,
             "{} is from a newer Pillars: install that version to update this folder",

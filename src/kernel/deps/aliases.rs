@@ -5,7 +5,6 @@
 //! that declares the alias makes rustc write the crate's types with it, and by their public paths.
 
 use crate::set::Import;
-use pillars_prebuild::hex;
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -17,7 +16,10 @@ const DIGITS: usize = 8;
 /// The alias of the crate `name`. It changes when the crate is compiled again, because the name of its file does.
 pub(crate) fn of(name: &str, file: &Path) -> Import {
     let hash = Sha256::digest(file.file_stem().unwrap_or_default().as_encoded_bytes());
-    Import { name: format!("{name}{MARK}{}", hex(&hash[..DIGITS / 2])), file: file.to_owned() }
+    Import {
+        name: format!("{name}{MARK}{}", hex::encode(&hash[..DIGITS / 2])),
+        file: file.to_owned(),
+    }
 }
 
 /// Whether an import is an alias.

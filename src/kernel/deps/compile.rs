@@ -9,7 +9,7 @@ use crate::sources::{self, Stamp};
 use crate::spec::{self, Specs};
 use crate::write::write_if_changed;
 use pillars_jupyter::{CellIo, Media};
-use pillars_prebuild::{Library, data_dir, hex};
+use pillars_prebuild::{Library, data_dir};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
@@ -191,7 +191,7 @@ pub fn compile(
 }
 
 fn digits(parts: &[&str]) -> String {
-    hex(&Sha256::digest(parts.join("\n"))[..6])
+    hex::encode(&Sha256::digest(parts.join("\n"))[..6])
 }
 
 fn crate_name(id: &str) -> String {

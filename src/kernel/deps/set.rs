@@ -1,7 +1,6 @@
 //! A compiled set of crates, and the file that records it.
 
 use crate::sources::{self, Stamp};
-use pillars_prebuild::hex;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
@@ -65,7 +64,7 @@ impl Set {
             false => {
                 let mut all: Vec<&str> = self.local.values().map(String::as_str).collect();
                 all.sort_unstable();
-                hex(&Sha256::digest(all.concat())[..6])
+                hex::encode(&Sha256::digest(all.concat())[..6])
             }
         }
     }

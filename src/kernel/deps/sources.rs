@@ -1,12 +1,11 @@
 //! Hashes the sources of the user's local crates, and notices when one is saved again.
 
-use pillars_prebuild::hex;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
+use walkdir::{DirEntry, WalkDir};
 
 /// The extensions of source files outside of `src`. A crate's folder may also hold notebooks and their data.
 const CODE: [&str; 8] = ["c", "cc", "cpp", "h", "hpp", "proto", "rs", "toml"];
@@ -45,7 +44,7 @@ fn modified(file: &Path) -> Option<SystemTime> {
 
 /// A hash of a file's content.
 pub fn hash_of_file(file: &Path) -> String {
-    hex(&Sha256::digest(fs::read(file).unwrap_or_default())[..6])
+    hex::encode(&Sha256::digest(fs::read(file).unwrap_or_default())[..6])
 }
 
 /// A hash of the files in a crate's folder.
@@ -55,35 +54,18 @@ pub fn hash(root: &Path) -> String {
         hash.update(path.strip_prefix(root).unwrap_or(&path).as_os_str().as_encoded_bytes());
         hash.update(fs::read(&path).unwrap_or_default());
     }
-    hex(&hash.finalize()[..6])
+    hex::encode(&hash.finalize()[..6])
 }
 
 /// All files in a crate's folder, except cargo's output and hidden files such as editors' swap files.
 fn files(root: &Path) -> Vec<PathBuf> {
-    let mut files = vec![];
-    let mut folders = vec![root.to_owned()];
-    // Symbolic links may form a cycle.
-    let mut seen = BTreeSet::new();
-    while let Some(folder) = folders.pop() {
-        if !seen.insert(fs::canonicalize(&folder).unwrap_or_default()) {
-            continue;
-        }
-        let mut found: Vec<PathBuf> =
-            fs::read_dir(folder).into_iter().flatten().flatten().map(|each| each.path()).collect();
-        found.sort();
-        for path in found {
-            let name = path.file_name().unwrap_or_default().to_string_lossy();
-            if name == "target" || name == "Cargo.lock" || name.starts_with('.') {
-                continue;
-            }
-            if path.is_dir() {
-                folders.push(path);
-            } else {
-                files.push(path);
-            }
-        }
-    }
-    files
+    let is_source = |entry: &DirEntry| {
+        let name = entry.file_name().to_string_lossy();
+        name != "target" && name != "Cargo.lock" && !name.starts_with('.')
+    };
+    let walk = WalkDir::new(root).min_depth(1).follow_links(true).sort_by_file_name();
+    let entries = walk.into_iter().filter_entry(is_source).flatten();
+    entries.filter(|entry| !entry.file_type().is_dir()).map(DirEntry::into_path).collect()
 }
 
 #[cfg(test)]

@@ -2,7 +2,6 @@
 //! The saved points of a sweep must not outlive a change in these. The library itself notices the files that a cell reads.
 
 use crate::compiler::uses_files_or_env;
-use crate::library::hex;
 use crate::parse::Joined;
 use crate::parse::files::{included_files, named_variables};
 use sha2::{Digest as _, Sha256};
@@ -20,7 +19,8 @@ pub fn inputs(code: &str) -> String {
     let values = named_variables(code)
         .into_iter()
         .map(|name| Some(std::env::var_os(name)?.into_encoded_bytes()));
-    let digest =
-        |content: Option<Vec<u8>>| content.map_or("-".to_owned(), |it| hex(&Sha256::digest(it)));
+    let digest = |content: Option<Vec<u8>>| {
+        content.map_or("-".to_owned(), |it| hex::encode(Sha256::digest(it)))
+    };
     files.chain(values).map(digest).collect()
 }

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 use std::sync::{Arc, Mutex};
 use tempfile::TempDir;
+use walkdir::{DirEntry, WalkDir};
 
 /// Must be called first in `main`. evcxr starts this same program as the child that runs cells, and in the child this
 /// call does not return.
@@ -202,13 +203,10 @@ fn child() -> Result<Command, String> {
 
 /// The newest `ctx*.mir` below a folder. Where cargo puts it depends on cargo's version.
 fn newest_listing(folder: &Path) -> Option<PathBuf> {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    let listings = entries.filter_map(|entry| {
-        let name = entry.file_name().to_string_lossy().into_owned();
-        match entry.file_type().ok()?.is_dir() {
-            true => newest_listing(&entry.path()),
-            false => (name.starts_with("ctx") && name.ends_with(".mir")).then(|| entry.path()),
-        }
+    let listings = WalkDir::new(folder).into_iter().flatten().filter(|entry| {
+        let name = entry.file_name().to_string_lossy();
+        name.starts_with("ctx") && name.ends_with(".mir")
     });
-    listings.max_by_key(|file| file.metadata().and_then(|data| data.modified()).ok())
+    let files = listings.map(DirEntry::into_path);
+    files.max_by_key(|file| file.metadata().and_then(|data| data.modified()).ok())
 }

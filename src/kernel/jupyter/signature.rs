@@ -64,7 +64,7 @@ mod tests {
             ("hmac-sha512", "164b7a7bfcf819e2", 64),
         ] {
             let signature = signer("Jefe", scheme).unwrap().sign(parts.each_ref());
-            let hex: String = signature.iter().map(|byte| format!("{byte:02x}")).collect();
+            let hex = hex::encode(&signature);
             assert!(hex.starts_with(begin) && signature.len() == length, "{scheme}: {hex}");
         }
         assert!(signer("Jefe", "hmac-md5").is_err());

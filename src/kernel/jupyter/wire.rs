@@ -101,7 +101,7 @@ impl Codec {
         let parts = [&message.header, &message.parent, &message.metadata, &message.content]
             .map(|part| Bytes::from(json!(part).to_string()));
         let signature = match &self.signer {
-            Some(signer) => hex(&signer.sign(parts.each_ref())),
+            Some(signer) => hex::encode(signer.sign(parts.each_ref())),
             None => String::new(),
         };
         let mut frames = message.identities.clone();
@@ -114,7 +114,7 @@ impl Codec {
 
     fn check(&mut self, signature: &Bytes, parts: [&Bytes; 4]) -> Result<(), WireError> {
         let Some(signer) = &self.signer else { return Ok(()) };
-        let given = unhex(signature).ok_or(WireError::Signature)?;
+        let given = hex::decode(signature).map_err(|_| WireError::Signature)?;
         if !signer.is_right(parts, &given) {
             return Err(WireError::Signature);
         }
@@ -128,16 +128,6 @@ fn object(part: &'static str, frame: &Bytes) -> Result<Object, WireError> {
         Ok(Value::Object(object)) => Ok(object),
         _ => Err(WireError::Part(part)),
     }
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
-fn unhex(text: &[u8]) -> Option<Vec<u8>> {
-    let digit = |byte: &u8| char::from(*byte).to_digit(16);
-    let (pairs, []) = text.as_chunks::<2>() else { return None };
-    pairs.iter().map(|[high, low]| Some((digit(high)? * 16 + digit(low)?) as u8)).collect()
 }
 
 /// The most recent signatures. When the set is full, the oldest is forgotten.

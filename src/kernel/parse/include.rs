@@ -51,8 +51,7 @@ pub(crate) fn replacement(
     if !data.is_file() || data.len() > LONGEST || open.contains(&real) {
         return None;
     }
-    let code = std::fs::read_to_string(&file).ok()?;
-    let code = code.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+    let code = crate::utf8::read(&file).ok()?.replace("\r\n", "\n");
     let code = written_out(&code, file.parent()?, &[open, &[real]].concat());
     let parsed = parse(&with_whole_paths(&code, file.parent()?)).1.ok().ok()?;
     let body = parsed.syntax().descendants().find_map(ast::StmtList::cast)?;

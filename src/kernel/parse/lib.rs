@@ -40,6 +40,7 @@ mod statics;
 pub mod symbols;
 pub mod testing;
 pub mod tokens;
+pub mod utf8;
 
 pub use attributes::Attributes;
 pub use bindings::Binding;

@@ -228,14 +228,14 @@ fn declared(node: &SyntaxNode, beside: &Path, folder: &Path) -> Option<Vec<(Text
 /// Reads a Rust file and checks its syntax.
 fn read(path: &Path) -> Result<Arc<LoadedText>, Unloadable> {
     let name = path.display().to_string();
-    let text = std::fs::read_to_string(path).map_err(|error| {
+    let text = crate::utf8::read(path).map_err(|error| {
         Unloadable::Other(match error.kind() {
             ErrorKind::NotFound => format!("there is no file `{name}`"),
             ErrorKind::InvalidData => format!("`{name}` is not text in UTF-8; save it as UTF-8"),
             _ => format!("`{name}` cannot be read: {error}"),
         })
     })?;
-    let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+    let text = text.replace("\r\n", "\n");
     let path = Some(path.canonicalize().unwrap_or_else(|_| path.to_owned()));
     let file = Arc::new(LoadedText { name, path, text });
     if let Some(deep) = nesting::in_file(&file.text, Edition::Edition2024) {

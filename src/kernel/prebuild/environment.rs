@@ -42,7 +42,7 @@ impl Environment {
             line.split_once(' ').is_some_and(|(name, _)| crate::MODELS.contains(&name))
         };
         let crates: String = crates.split_inclusive('\n').filter(|line| !is_part(line)).collect();
-        let crates = crate::manifest::hex(&Sha256::digest(crates))[..DIGITS].to_owned();
+        let crates = hex::encode(Sha256::digest(crates))[..DIGITS].to_owned();
         let release = toolchain.version.lines().find_map(|line| line.strip_prefix("release: "));
         Ok(Self { rustc: release.unwrap_or_default().to_owned(), library, crates })
     }

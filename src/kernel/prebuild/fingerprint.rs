@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use sha2::{Digest as _, Sha256};
+use walkdir::WalkDir;
 
 use crate::error::{LibraryError, file_error};
 use crate::toolchain::Toolchain;
@@ -46,44 +47,32 @@ pub(crate) fn of(
             add(&name, &read(&path)?);
         }
     }
-    let digest = crate::manifest::hex(&hash.finalize());
+    let digest = hex::encode(hash.finalize());
     Ok(digest[..DIGITS].to_owned())
 }
 
-/// The sections of a workspace manifest that say how something is compiled, without comments and blank lines.
+/// The settings of a profile in a workspace manifest, without comments and layout.
 fn profile(manifest: &str, name: &str) -> String {
-    let section = format!("[profile.{name}");
-    let mut inside = false;
-    let mut kept = String::new();
-    for line in manifest.lines().map(str::trim) {
-        if line.starts_with('[') {
-            inside = line.starts_with(&section);
-        }
-        if inside && !line.is_empty() && !line.starts_with('#') {
-            kept.push_str(line);
-            kept.push('\n');
-        }
-    }
-    kept
+    let manifest: toml::Table = manifest.parse().unwrap_or_default();
+    let settings = manifest.get("profile").and_then(|profiles| profiles.get(name));
+    settings.map(ToString::to_string).unwrap_or_default()
 }
 
 /// Every file below `dir`, sorted. Hidden files, editors' backups and `target` folders are left out.
 fn files_below(dir: &Path) -> Result<Vec<PathBuf>, LibraryError> {
+    let counts = |path: &Path| {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        !(name.starts_with('.') || name.ends_with('~') || name == "target")
+    };
     let mut files = Vec::new();
-    let mut folders = vec![dir.to_owned()];
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(&folder).map_err(file_error("read", &folder))? {
-            let entry = entry.map_err(file_error("read", &folder))?;
-            let name = entry.file_name().to_string_lossy().into_owned();
-            if name.starts_with('.') || name.ends_with('~') || name == "target" {
-                continue;
-            }
-            let path = entry.path();
-            if path.is_dir() {
-                folders.push(path);
-            } else {
-                files.push(path);
-            }
+    let walk = WalkDir::new(dir).min_depth(1).follow_links(true);
+    for entry in walk.into_iter().filter_entry(|entry| counts(entry.path())) {
+        match entry {
+            Ok(entry) if entry.file_type().is_dir() => {}
+            Ok(file) => files.push(file.into_path()),
+            // An editor's lock may be a hidden link that leads nowhere.
+            Err(error) if !error.path().is_none_or(counts) => {}
+            Err(error) => return Err(file_error("read", dir)(error.into())),
         }
     }
     files.sort();
@@ -101,7 +90,7 @@ pub(crate) fn of_each(root: &Path, folders: &[&str]) -> Result<String, LibraryEr
             hash.update((content.len() as u64).to_le_bytes());
             hash.update(content);
         }
-        lines.push_str(&format!("{folder} {}\n", crate::manifest::hex(&hash.finalize())));
+        lines.push_str(&format!("{folder} {}\n", hex::encode(hash.finalize())));
     }
     Ok(lines)
 }
@@ -165,10 +154,26 @@ mod tests {
     }
 
     #[test]
+    fn links_to_sources_count_and_the_locks_of_editors_do_not() {
+        let root = tempfile::tempdir().unwrap();
+        let script = "mkdir a b a/target; touch a/lib.rs a/lib.rs~ a/target/x b/c.rs; ln -s ../b a/b; ln -s nowhere a/.#lib.rs";
+        let mut shell = std::process::Command::new("sh");
+        assert!(shell.args(["-ec", script]).current_dir(&root).status().unwrap().success());
+        let folder = root.path().join("a");
+        assert_eq!(files_below(&folder).unwrap(), ["b/c.rs", "lib.rs"].map(|it| folder.join(it)));
+        assert!(files_below(&folder.join("absent")).is_err());
+    }
+
+    #[test]
     fn only_the_profile_of_cells_counts() {
         let text = "[profile.dev]\ndebug = 1\n# note\n[profile.cells]\n# why\nopt-level = 1\n\n[profile.cells.package.\"*\"]\nopt-level = 3\n[lints]\na = 1\n";
-        let expected =
-            "[profile.cells]\nopt-level = 1\n[profile.cells.package.\"*\"]\nopt-level = 3\n";
-        assert_eq!(profile(text, "cells"), expected);
+        let differs =
+            |old, new| profile(&text.replace(old, new), "cells") != profile(text, "cells");
+        assert!(
+            differs("opt-level = 1", "opt-level = 2") && differs("opt-level = 3", "opt-level = 2")
+        );
+        assert!(
+            !differs("debug = 1", "debug = 2") && !differs("# why", "") && !differs("a = 1", "")
+        );
     }
 }

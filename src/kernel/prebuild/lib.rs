@@ -33,7 +33,7 @@ pub use cargo::{forget_outer, reports_full_disk};
 pub use converter::converter;
 pub use environment::Environment;
 pub use error::LibraryError;
-pub use manifest::{Manifest, hex};
+pub use manifest::Manifest;
 pub use places::{
     cache_dir, came_with_program, create_cache_dir, data_dir, shared_dirs, source_root,
 };

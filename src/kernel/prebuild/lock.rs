@@ -2,26 +2,34 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use serde::Deserialize;
+
+#[derive(Deserialize)]
+struct Lock {
+    package: Vec<Package>,
+}
+
 /// An entry of the lock file.
-#[derive(Default)]
-struct Package<'a> {
-    version: &'a str,
+#[derive(Deserialize)]
+struct Package {
+    name: String,
+    version: String,
     /// Each entry is a name, followed by a version if the lock file has several versions of that package.
-    dependencies: Vec<&'a str>,
+    #[serde(default)]
+    dependencies: Vec<String>,
 }
 
 /// A package's version, and a text with one line of name and version for the package and each of its transitive
 /// dependencies. Returns `None` if the lock file does not list the package.
 pub fn crates_of(lock: &str, package: &str) -> Option<(String, String)> {
-    let mut named: BTreeMap<&str, Vec<Package>> = BTreeMap::new();
-    for entry in lock.split("[[package]]").skip(1) {
-        let (name, package) = read(entry)?;
-        named.entry(name).or_default().push(package);
+    let mut named: BTreeMap<String, Vec<Package>> = BTreeMap::new();
+    for package in toml::from_str::<Lock>(lock).ok()?.package {
+        named.entry(package.name.clone()).or_default().push(package);
     }
     let [own] = named.get(package)?.as_slice() else { return None };
     let (mut found, mut next) = (BTreeSet::new(), vec![(package, own)]);
     while let Some((name, package)) = next.pop() {
-        if !found.insert((name, package.version)) {
+        if !found.insert((name, &package.version)) {
             continue;
         }
         for dependency in &package.dependencies {
@@ -32,22 +40,7 @@ pub fn crates_of(lock: &str, package: &str) -> Option<(String, String)> {
         }
     }
     let lines = found.iter().map(|(name, version)| format!("{name} {version}\n"));
-    Some((own.version.to_owned(), lines.collect()))
-}
-
-/// Parses one `[[package]]` entry. This relies on cargo writing one value per line.
-fn read(entry: &str) -> Option<(&str, Package<'_>)> {
-    let (mut name, mut package) = (None, Package::default());
-    for line in entry.lines().map(str::trim) {
-        let Some(value) = line.split('"').nth(1) else { continue };
-        match line {
-            _ if line.starts_with("name = ") => name = Some(value),
-            _ if line.starts_with("version = ") => package.version = value,
-            _ if line.starts_with('"') => package.dependencies.push(value),
-            _ => {}
-        }
-    }
-    Some((name?, package))
+    Some((own.version.clone(), lines.collect()))
 }
 
 #[cfg(test)]

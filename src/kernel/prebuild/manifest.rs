@@ -101,11 +101,6 @@ impl Manifest {
     }
 }
 
-/// Lower-case hexadecimal digits of `bytes`.
-pub fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
 fn digest(path: &Path) -> Result<(u64, String), LibraryError> {
     let mut file = fs::File::open(path).map_err(file_error("read", path))?;
     let mut buffer = vec![0; 1 << 16];
@@ -114,7 +109,7 @@ fn digest(path: &Path) -> Result<(u64, String), LibraryError> {
         let count =
             std::io::Read::read(&mut file, &mut buffer).map_err(file_error("read", path))?;
         if count == 0 {
-            return Ok((bytes, hex(&hash.finalize())));
+            return Ok((bytes, hex::encode(hash.finalize())));
         }
         hash.update(&buffer[..count]);
         bytes += count as u64;

@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
+use std::sync::LazyLock;
 
 use crate::error::LibraryError;
 use crate::places;
@@ -98,8 +99,11 @@ impl Toolchain {
 
     /// The version that the checkout asks rustup for, such as `1.95.0`.
     pub fn pinned() -> &'static str {
-        let channel = PINNED.lines().find_map(|line| line.strip_prefix("channel = "));
-        channel.unwrap_or_default().trim_matches('"')
+        static CHANNEL: LazyLock<Option<String>> = LazyLock::new(|| {
+            let file: toml::Table = PINNED.parse().ok()?;
+            Some(file.get("toolchain")?.get("channel")?.as_str()?.to_owned())
+        });
+        CHANNEL.as_deref().unwrap_or_default()
     }
 
     /// Refuses a compiler that is older than the pinned one, unless `PILLARS_ANY_RUST` is set. Only rustup follows the

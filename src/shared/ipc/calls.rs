@@ -11,7 +11,7 @@ const FRAMES: usize = 12;
 /// The innermost calls that lie in one library, as a location, or `None` if there are no calls.
 pub fn location_of(calls: &[Call]) -> Option<String> {
     let (library, _) = calls.first()?;
-    let path: String = library.bytes().map(|byte| format!("{byte:02x}")).collect();
+    let path = hex::encode(library);
     let within = calls.iter().take_while(|(other, _)| other == library).take(FRAMES);
     let offsets: String = within.map(|(_, offset)| format!("_{offset}")).collect();
     Some(format!("{PREFIX}{path}{offsets}.rs:0"))
@@ -20,9 +20,7 @@ pub fn location_of(calls: &[Call]) -> Option<String> {
 /// The calls in the file name of such a location.
 pub fn calls_in(file: &str) -> Option<Vec<Call>> {
     let (path, offsets) = file.strip_prefix(PREFIX)?.strip_suffix(".rs")?.split_once('_')?;
-    let byte = |at: usize| u8::from_str_radix(path.get(at..at + 2)?, 16).ok();
-    let library =
-        String::from_utf8((0..path.len()).step_by(2).map(byte).collect::<Option<_>>()?).ok()?;
+    let library = String::from_utf8(hex::decode(path).ok()?).ok()?;
     offsets.split('_').map(|offset| Some((library.clone(), offset.parse().ok()?))).collect()
 }
 

@@ -5,7 +5,6 @@ use std::path::{Component, Path, PathBuf};
 
 use anyhow::{Result, anyhow};
 use pillars_engine::polars::is_built_ahead;
-use serde_json::json;
 
 use super::cells::Cell;
 use super::program::Library;
@@ -73,7 +72,7 @@ impl Manifest {
                 Library::WithPolars => ("pillars-polars", "src/library/polars"),
                 _ => ("pillars-course", "src/library/pillars"),
             };
-            let path = json!(root.join(folder).to_string_lossy());
+            let path = toml::Value::from(&*root.join(folder).to_string_lossy());
             text += "# The feature gives hash maps the same order in every run. Remove it if their keys come from strangers.\n";
             text += &format!(
                 "pillars = {{ package = \"{package}\", path = {path}, features = [\"notebook\"] }}\n"

@@ -8,7 +8,7 @@ const LONG_WORD: usize = 60;
 
 /// Sixteen hexadecimal digits that change when the text does.
 pub fn checksum(text: &str) -> String {
-    Sha256::digest(text)[..8].iter().fold(String::new(), |all, byte| format!("{all}{byte:02x}"))
+    hex::encode(&Sha256::digest(text)[..8])
 }
 
 pub fn is_base64(sign: char) -> bool {

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use walkdir::{DirEntry, WalkDir};
 
 /// The crates that cells import. All others are dependencies of these.
 const FOLDERS: [&str; 2] = ["src/library/pillars", "src/library/polars"];
@@ -27,23 +28,14 @@ fn add(folder: &Path, crates: &mut Vec<Crate>) {
         return;
     }
     let manifest = fs::read_to_string(folder.join("Cargo.toml")).unwrap_or_default();
-    let name = |table| lines(&manifest, table).find_map(|line| value(line, "name"));
-    let Some(name) = name("[lib]").or_else(|| name("[package]")) else { return };
+    let manifest: toml::Table = manifest.parse().unwrap_or_default();
+    let name = |table: &str| manifest.get(table)?.get("name")?.as_str();
+    let Some(name) = name("lib").or_else(|| name("package")) else { return };
     crates.push(Crate { name: name.replace('-', "_"), folder: folder.clone() });
-    for path in lines(&manifest, "[dependencies]").filter_map(|line| value(line, "path")) {
+    let dependencies = manifest.get("dependencies").and_then(toml::Value::as_table);
+    for path in dependencies.into_iter().flatten().filter_map(|(_, it)| it.get("path")?.as_str()) {
         add(&folder.join(path), crates);
     }
-}
-
-/// The lines of a table of a manifest.
-fn lines<'a>(manifest: &'a str, table: &'a str) -> impl Iterator<Item = &'a str> {
-    let rest = manifest.lines().skip_while(move |line| line.trim() != table).skip(1);
-    rest.take_while(|line| !line.starts_with('[')).filter(|line| !line.starts_with('#'))
-}
-
-/// The text in `key = "text"`.
-fn value<'a>(line: &'a str, key: &str) -> Option<&'a str> {
-    line.split_once(&format!("{key} = \""))?.1.split('"').next()
 }
 
 /// The source files of the library's crates.
@@ -53,13 +45,7 @@ pub fn sources(root: &Path) -> Vec<PathBuf> {
 
 /// The Rust files below a folder.
 pub fn rust_files(folder: &Path) -> Vec<PathBuf> {
-    let mut files = vec![];
-    for path in fs::read_dir(folder).into_iter().flatten().flatten().map(|it| it.path()) {
-        if path.is_dir() {
-            files.extend(rust_files(&path));
-        } else if path.extension().is_some_and(|ending| ending == "rs") {
-            files.push(path);
-        }
-    }
-    files
+    let paths =
+        WalkDir::new(folder).follow_links(true).into_iter().flatten().map(DirEntry::into_path);
+    paths.filter(|path| path.extension().is_some_and(|ending| ending == "rs")).collect()
 }

@@ -4,7 +4,7 @@
 
 use super::diagnostic::Diagnostic;
 use super::source::Warning;
-use crate::library::{cache_dir, create_cache_dir, hex, shared_dirs};
+use crate::library::{cache_dir, create_cache_dir, shared_dirs};
 use crate::process::statics::Static;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -137,7 +137,7 @@ impl Cache {
             hash.update((part.len() as u64).to_le_bytes());
             hash.update(part);
         }
-        Key(hex(&hash.finalize()[..12]))
+        Key(hex::encode(&hash.finalize()[..12]))
     }
 
     /// The warning about a failed write, if it has not been shown yet.
@@ -267,7 +267,7 @@ fn prune(layer: &Path, limit: u64) {
 }
 
 fn hash_of(content: &[u8]) -> String {
-    hex(&Sha256::digest(content))
+    hex::encode(Sha256::digest(content))
 }
 
 #[cfg(test)]

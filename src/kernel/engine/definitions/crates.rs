@@ -9,7 +9,6 @@ use super::definition::Definition;
 use super::identity::{captures, promises, written_impls};
 use super::scopes::{Key, Layout, Scopes, Uses};
 use crate::compiler::{CRATE_PREFIX, HEADER, uses_files_or_env};
-use crate::library::hex;
 use crate::lines::Lines;
 use crate::parse::Kind;
 use crate::parse::protocol::can_run_unoptimised;
@@ -134,7 +133,7 @@ pub fn crates(
 
 /// A name for a crate, made from a hash of this text.
 pub fn hashed(text: &str) -> String {
-    format!("{CRATE_PREFIX}{}", hex(&Sha256::digest(text)[..6]))
+    format!("{CRATE_PREFIX}{}", hex::encode(&Sha256::digest(text)[..6]))
 }
 
 /// The definitions of each crate, in dependency order.

@@ -4,7 +4,6 @@
 use super::Definitions;
 use super::definition::Definition;
 use crate::compiler::{Compile, Failure, HEADER, Needed, Source};
-use crate::library::hex;
 use sha2::{Digest, Sha256};
 
 /// Standard types that fields often have: the name, an example of its use, and that example with the full path.
@@ -53,7 +52,7 @@ impl Definitions {
         let text = format!("{HEADER}{}\n", lines.join("\n"));
         let first = HEADER.lines().count() + 1;
         let source = Source {
-            name: format!("imports_{}", hex(&Sha256::digest(&text)[..6])),
+            name: format!("imports_{}", hex::encode(&Sha256::digest(&text)[..6])),
             text,
             is_definitions: true,
             wants_types: false,

@@ -5,7 +5,6 @@ mod associated;
 use super::definition::{Definition, is_of_type};
 use super::projection::may_project;
 use crate::compiler::uses_files_or_env;
-use crate::library::hex;
 use crate::parse::symbols::Static;
 use crate::parse::{Kind, has_word, words};
 use crate::process::statics::PREFIX;
@@ -266,7 +265,7 @@ impl Scopes {
             false => layout.hash,
         };
         let hash = Sha256::digest(format!("{layout} {} {cell:?}", found.text));
-        format!("{PREFIX}{}.{}", hex(&hash[..8]), found.path)
+        format!("{PREFIX}{}.{}", hex::encode(&hash[..8]), found.path)
     }
 
     /// The layout of the types that `text` names in the definition `at`. It covers the text of every definition that is
@@ -316,7 +315,7 @@ impl Scopes {
             hash.update(text);
         }
         Layout {
-            hash: hex(&hash.finalize()[..12]),
+            hash: hex::encode(&hash.finalize()[..12]),
             words: mentioned,
             may_project,
             associated: BTreeSet::new(),

@@ -4,7 +4,6 @@ use super::Definitions;
 use crate::compiler::cache::{Entry, Key};
 use crate::compiler::diagnostic::{Diagnostic, diagnostic};
 use crate::compiler::{Compile, Failure, Source};
-use crate::library::hex;
 use crate::parse::split_with;
 use crate::variable::{Variable, Variables};
 use serde_json::json;
@@ -27,7 +26,7 @@ impl Compile for Accepting {
         }
         self.compiled.borrow_mut().insert(source.name.clone(), source.text.clone());
         let needs: Vec<&Key> = source.needs.iter().map(|needed| &needed.key).collect();
-        let key = hex(&Sha256::digest(format!("{} {} {needs:?}", source.name, source.text)));
+        let key = hex::encode(Sha256::digest(format!("{} {} {needs:?}", source.name, source.text)));
         self.builds.borrow_mut().insert(key.clone());
         Ok((Key::named(&key), Entry::default()))
     }

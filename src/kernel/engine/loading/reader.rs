@@ -4,7 +4,7 @@ use super::{WritesItems, chosen, named};
 use crate::language::quoted;
 use crate::parse::directives::take_commands;
 use crate::parse::macros::writes_items;
-use crate::parse::{Item, Joined, Split, Unloadable, split_with};
+use crate::parse::{Item, Joined, Split, Unloadable, split_with, utf8};
 use pillars_jupyter::non_finite;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -68,7 +68,7 @@ impl<'a> Reader<'a> {
         let Ok(text) = std::fs::read(notebook) else {
             return Err(Unloadable::Other(format!("there is no notebook `{name}`")));
         };
-        let json = non_finite::parse(String::from_utf8_lossy(&text).trim_start_matches('\u{feff}'));
+        let json = non_finite::parse(utf8::without_mark(&String::from_utf8_lossy(&text)));
         let Some(cells) = json.as_ref().ok().and_then(|json| json["cells"].as_array()) else {
             let why = match &json {
                 _ if notebook.extension().is_none_or(|it| it != "ipynb") => {
