@@ -1,10 +1,7 @@
-//! Decodes the text of a file: UTF-8, UTF-16, or Windows-1252, which older Windows programs use.
+//! Chooses the encoding of a file: UTF-8, UTF-16, or Windows-1252, which older Windows programs use.
 
-/// The characters that Windows-1252 has in place of Latin-1's control characters.
-const WINDOWS: [char; 32] = [
-    '€', '\u{81}', '‚', 'ƒ', '„', '…', '†', '‡', 'ˆ', '‰', 'Š', '‹', 'Œ', '\u{8d}', 'Ž', '\u{8f}',
-    '\u{90}', '‘', '’', '“', '”', '•', '–', '—', '˜', '™', 'š', '›', 'œ', '\u{9d}', 'ž', 'Ÿ',
-];
+use encoding_rs::{Decoder, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use std::borrow::Cow;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Encoding {
@@ -28,36 +25,30 @@ impl Encoding {
 
     /// The encoding that the first bytes of a file suggest, and the length of its byte order mark.
     pub fn of(bytes: &[u8]) -> (Self, usize) {
-        match bytes {
-            [0xef, 0xbb, 0xbf, ..] => (Self::Utf8, 3),
-            [0xff, 0xfe, ..] => (Self::Utf16Little, 2),
-            [0xfe, 0xff, ..] => (Self::Utf16Big, 2),
+        match (encoding_rs::Encoding::for_bom(bytes), bytes) {
+            (Some((marked, mark)), _) if marked == UTF_16LE => (Self::Utf16Little, mark),
+            (Some((marked, mark)), _) if marked == UTF_16BE => (Self::Utf16Big, mark),
+            (Some((_, mark)), _) => (Self::Utf8, mark),
             // UTF-16 without a byte order mark: every other byte of an ASCII header is 0.
-            [1..=255, 0, _, 0, ..] => (Self::Utf16Little, 0),
-            [0, 1..=255, 0, _, ..] => (Self::Utf16Big, 0),
-            _ => (Self::Utf8, 0),
+            (None, [1..=255, 0, _, 0, ..]) => (Self::Utf16Little, 0),
+            (None, [0, 1..=255, 0, _, ..]) => (Self::Utf16Big, 0),
+            (None, _) => (Self::Utf8, 0),
         }
     }
 
-    /// Rewrites UTF-16 as UTF-8, from the byte `from` on. `partial` keeps an incomplete character for the next call.
-    pub fn narrow(self, bytes: &mut Vec<u8>, from: usize, partial: &mut Vec<u8>) {
-        let unit = match self {
-            Self::Utf16Little => u16::from_le_bytes,
-            Self::Utf16Big => u16::from_be_bytes,
-            Self::Utf8 | Self::Windows1252 => return,
-        };
-        partial.extend(bytes.drain(from..));
-        let mut units: Vec<u16> = partial.as_chunks().0.iter().map(|pair| unit(*pair)).collect();
-        units.pop_if(|last| (0xd800..0xdc00).contains(last));
-        partial.drain(..2 * units.len());
-        bytes.extend_from_slice(String::from_utf16_lossy(&units).as_bytes());
+    /// A decoder for UTF-16, which must be decoded before it can be cut into lines.
+    pub fn utf16_decoder(self) -> Option<Decoder> {
+        match self {
+            Self::Utf16Little => Some(UTF_16LE.new_decoder_without_bom_handling()),
+            Self::Utf16Big => Some(UTF_16BE.new_decoder_without_bom_handling()),
+            Self::Utf8 | Self::Windows1252 => None,
+        }
     }
 
     /// Decodes whole lines. Unless the encoding `is_given`, invalid UTF-8 changes it to Windows-1252.
     pub fn decoded(&mut self, bytes: Vec<u8>, is_given: bool) -> String {
-        let of_windows = |bytes: &[u8]| bytes.iter().map(of_windows).collect::<String>();
         if is_given && *self == Self::Windows1252 {
-            return of_windows(&bytes);
+            return of_windows(&bytes).into_owned();
         }
         let bytes = match String::from_utf8(bytes) {
             Ok(text) => return text,
@@ -75,15 +66,12 @@ impl Encoding {
         let others: usize = chunks().map(|chunk| chunk.invalid().len()).sum();
         if letters <= others {
             *self = Self::Windows1252;
-            return of_windows(&bytes);
+            return of_windows(&bytes).into_owned();
         }
         chunks().map(|chunk| chunk.valid().to_owned() + &of_windows(chunk.invalid())).collect()
     }
 }
 
-fn of_windows(byte: &u8) -> char {
-    match byte {
-        0x80..=0x9f => WINDOWS[usize::from(byte - 0x80)],
-        _ => char::from(*byte),
-    }
+fn of_windows(bytes: &[u8]) -> Cow<'_, str> {
+    WINDOWS_1252.decode_without_bom_handling(bytes).0
 }

@@ -22,7 +22,7 @@ pub use csv::{CsvFile, Written, write_csv};
 pub use json::{json_reading, read_json_lines};
 pub use logs::LogFile;
 pub use texts::Texts;
-pub use times::{Times, written as written_time};
+pub use times::{Times, date_time, written as written_time};
 
 use std::fmt::{self, Display, Formatter};
 

@@ -2,6 +2,7 @@
 
 use crate::encoding::Encoding;
 use crate::{foreign, limits};
+use encoding_rs::Decoder;
 use flate2::read::MultiGzDecoder;
 use rayon::prelude::*;
 use std::fs::File;
@@ -31,8 +32,7 @@ pub struct Source {
     encoding: Encoding,
     /// Whether the user has named the encoding.
     is_given: bool,
-    /// Bytes of UTF-16 that do not yet form a character.
-    partial: Vec<u8>,
+    utf16: Option<Decoder>,
     /// Text that has been read, and is in no block yet.
     rest: Vec<u8>,
     lines: usize,
@@ -63,7 +63,7 @@ impl Source {
             is_at_end: false,
             encoding: Encoding::Utf8,
             is_given: given.is_some(),
-            partial: vec![],
+            utf16: None,
             rest: vec![],
             lines: 0,
             longest: limits::LINE,
@@ -75,7 +75,8 @@ impl Source {
         let (found, mark) = Encoding::of(&source.rest);
         source.encoding = given.unwrap_or(found);
         source.rest.drain(..mark);
-        source.encoding.narrow(&mut source.rest, 0, &mut source.partial);
+        source.utf16 = source.encoding.utf16_decoder();
+        source.transcode(0);
         // Programs often write JSON as a single line.
         let mut signs = source.rest.iter().filter(|byte| !byte.is_ascii_whitespace());
         if matches!(
@@ -158,8 +159,17 @@ impl Source {
             }
         };
         self.is_at_end = (read as u64) < BLOCK;
-        self.encoding.narrow(&mut self.rest, from, &mut self.partial);
+        self.transcode(from);
         Ok(())
+    }
+
+    /// Rewrites UTF-16 as UTF-8, from the byte `from` on. The decoder keeps an incomplete character for the next call.
+    fn transcode(&mut self, from: usize) {
+        let Some(decoder) = &mut self.utf16 else { return };
+        let utf16 = self.rest.split_off(from);
+        self.rest.resize(from + decoder.max_utf8_buffer_length(utf16.len()).unwrap_or(0), 0);
+        let (_, _, written, _) = decoder.decode_to_utf8(&utf16, &mut self.rest[from..], false);
+        self.rest.truncate(from + written);
     }
 }
 

@@ -1,6 +1,8 @@
-//! Dates and times as people, servers and spreadsheets write them.
+//! Dates and times as people, servers and spreadsheets write them. This file finds the fields in a text, and leaves the
+//! calendar to chrono.
 
 use crate::Told;
+use chrono::{DateTime, Datelike as _, FixedOffset, NaiveDate, NaiveTime, Timelike as _, Utc};
 
 /// The component that comes first in a date such as `03/02/01`. If the year comes first, the month comes second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,9 +45,6 @@ const WEEKDAYS: &str = "monday montag tuesday wednesday thursday friday saturday
 
 /// The length of the longest date.
 const LONGEST: usize = 100;
-
-const SECOND: i64 = 1_000_000;
-const DAY: i64 = 86_400 * SECOND;
 
 /// Microseconds since 1970, and whether the text contains a time of day.
 pub type Moment = (i64, bool);
@@ -91,10 +90,9 @@ fn plain(text: &[u8]) -> Option<Moment> {
         is_number.then(|| u32::from(tens - b'0') * 10 + u32::from(ones - b'0'))
     };
     let [c, x, y, z] = years else { return None };
-    let date = days(100 * pair(c, x)? + pair(y, z)?, 4, pair(m, n)?, pair(d, e)?)?;
-    let (hour, minute, second) = (pair(h, i)?, pair(o, p)?, pair(s, t)?);
-    let seconds = i64::from(3600 * hour + 60 * minute + second);
-    (hour < 24 && minute < 60 && second < 60).then_some((date * DAY + seconds * SECOND, true))
+    let date = day_of(100 * pair(c, x)? + pair(y, z)?, 4, pair(m, n)?, pair(d, e)?)?;
+    let time = date.and_hms_opt(pair(h, i)?, pair(o, p)?, pair(s, t)?)?;
+    Some((time.and_utc().timestamp_micros(), true))
 }
 
 /// Reads the basic format of ISO 8601: `20261222T103105Z`.
@@ -102,9 +100,10 @@ fn compact(text: &str) -> Option<Moment> {
     let (date, clock) = (text.get(..8)?, text.get(8..)?.strip_prefix('T')?);
     let digits = clock.get(..6)?;
     date.bytes().chain(digits.bytes()).all(|byte| byte.is_ascii_digit()).then_some(())?;
-    let days = days(date[..4].parse().ok()?, 4, date[4..6].parse().ok()?, date[6..].parse().ok()?)?;
+    let date =
+        day_of(date[..4].parse().ok()?, 4, date[4..6].parse().ok()?, date[6..].parse().ok()?)?;
     let clock = format!("{}:{}:{}", &clock[..2], &clock[2..4], &clock[4..]);
-    Some((days * DAY + time(&clock)?, true))
+    Some((time(date, &clock)?, true))
 }
 
 /// Reads a date or time in any other notation.
@@ -119,10 +118,10 @@ fn any(text: &str, order: Order) -> Option<Moment> {
     let in_order = with_year_at_day(rest);
     let (date, rest) = date(in_order.as_deref().unwrap_or(rest), order)?;
     if rest.trim().is_empty() {
-        return Some((date * DAY, false));
+        return Some((date.and_time(NaiveTime::MIN).and_utc().timestamp_micros(), false));
     }
     let rest = rest.strip_prefix(['T', 't', ':', ',', ' '])?.trim_start();
-    Some((date * DAY + time(rest)?, true))
+    Some((time(date, rest)?, true))
 }
 
 /// Rewrites the notation of C and Unix, `Dec 22 10:31:05 UTC 2026`, so that the year follows the day.
@@ -137,8 +136,8 @@ fn with_year_at_day(text: &str) -> Option<String> {
     Some(words.join(" "))
 }
 
-/// Days since 1970, and the text after the date.
-fn date(text: &str, order: Order) -> Option<(i64, &str)> {
+/// A date, and the text after it.
+fn date(text: &str, order: Order) -> Option<(NaiveDate, &str)> {
     if let Some((name, rest)) = word(text) {
         // `Dec 22, 2026`
         let month = month(name)?;
@@ -146,7 +145,7 @@ fn date(text: &str, order: Order) -> Option<(i64, &str)> {
         let (year, digits, rest) = number(rest.trim_start_matches([',', ' ', '-']))?;
         // `Dec 22 10:31:05` has no year.
         let is_hour = digits < 4 && rest.starts_with(':');
-        return Some((days(year, digits, month, day).filter(|_| !is_hour)?, rest));
+        return Some((day_of(year, digits, month, day).filter(|_| !is_hour)?, rest));
     }
     let (first, digits, rest) = number(text)?;
     let sign = rest.chars().next().filter(|sign| "-/. ".contains(*sign))?;
@@ -154,26 +153,26 @@ fn date(text: &str, order: Order) -> Option<(i64, &str)> {
     if let Some((name, rest)) = word(rest) {
         // `22/Dec/2026`
         let (year, digits, rest) = number(rest.trim_start_matches([sign, '.', ' ']))?;
-        return Some((days(year, digits, month(name)?, first)?, rest));
+        return Some((day_of(year, digits, month(name)?, first)?, rest));
     }
     let (second, middle_digits, rest) = number(rest)?;
     let (third, last_digits, rest) = number(rest.strip_prefix(sign)?.trim_start())?;
     let day = match (digits, sign, order) {
-        (4, ..) => days(first, digits, second, third),
+        (4, ..) => day_of(first, digits, second, third),
         _ if sign == ' ' => None,
         // A date can begin with a two-digit year only if the month and the day have two digits too.
         (2, '-' | '/', Order::Year) if (middle_digits, last_digits) == (2, 2) => {
-            days(first, digits, second, third)
+            day_of(first, digits, second, third)
         }
-        (_, '.', _) | (.., Order::Day) => days(third, last_digits, second, first),
-        (.., Order::Month) => days(third, last_digits, first, second),
+        (_, '.', _) | (.., Order::Day) => day_of(third, last_digits, second, first),
+        (.., Order::Month) => day_of(third, last_digits, first, second),
         (.., Order::Year) => None,
     };
     Some((day?, rest))
 }
 
-/// Microseconds since midnight in UTC, from texts such as `10:31:05.123+01:00` or `10:31 PM`.
-fn time(text: &str) -> Option<i64> {
+/// Microseconds since 1970 of a time such as `10:31:05.123+01:00` or `10:31 PM` on a date.
+fn time(date: NaiveDate, text: &str) -> Option<i64> {
     let (mut hour, _, rest) = number(text)?;
     let (minute, _, mut rest) = number(rest.strip_prefix(':')?)?;
     let (mut second, mut fraction) = (0, 0);
@@ -182,7 +181,7 @@ fn time(text: &str) -> Option<i64> {
         if let Some(behind) = rest.strip_prefix(['.', ',']) {
             let digits = behind.bytes().take_while(u8::is_ascii_digit).count();
             let micros = behind[..digits].bytes().chain([b'0'; 6]).take(6);
-            fraction = micros.fold(0, |sum, digit| 10 * sum + i64::from(digit - b'0'));
+            fraction = micros.fold(0, |sum, digit| 10 * sum + u32::from(digit - b'0'));
             rest = &behind[digits..];
         }
     }
@@ -196,15 +195,17 @@ fn time(text: &str) -> Option<i64> {
         hour = (1..=12).contains(&hour).then_some(hour % 12 + half)?;
     }
     // A leap second (second 60) counts as the first second of the next minute.
-    let is_right = hour < 24 && minute < 60 && second <= 60;
-    let seconds = i64::from(hour) * 3600 + i64::from(minute) * 60 + i64::from(second);
-    is_right.then_some((seconds - offset(zone)?) * SECOND + fraction)
+    if second == 60 {
+        (second, fraction) = (59, 1_000_000 + fraction);
+    }
+    let local = date.and_hms_micro_opt(hour, minute, second, fraction)?;
+    Some(local.checked_sub_offset(offset(zone)?)?.and_utc().timestamp_micros())
 }
 
-/// The offset of a time zone from UTC, in seconds.
-fn offset(zone: &str) -> Option<i64> {
+/// The offset of a time zone from UTC.
+fn offset(zone: &str) -> Option<FixedOffset> {
     if ["", "Z", "z", "UTC", "GMT"].contains(&zone) {
-        return Some(0);
+        return FixedOffset::east_opt(0);
     }
     // The zone's name may follow the offset: `+0100 CET`, `GMT+0100 (Central European Standard Time)`.
     let zone = zone.strip_prefix("GMT").unwrap_or(zone);
@@ -220,7 +221,8 @@ fn offset(zone: &str) -> Option<i64> {
         (2, None) if rest.is_empty() => (hours, 0),
         _ => return None,
     };
-    (hours < 15 && minutes < 60).then(|| sign * (i64::from(hours) * 3600 + i64::from(minutes) * 60))
+    (hours < 15 && minutes < 60).then_some(())?;
+    FixedOffset::east_opt(sign * (3600 * hours + 60 * minutes).cast_signed())
 }
 
 /// A number of up to four digits, how many digits it has, and the text after it.
@@ -247,55 +249,35 @@ fn month(name: &str) -> Option<u32> {
     u32::try_from(at + 1).ok()
 }
 
-/// Days since 1970 of a date in the Gregorian calendar. Years with two digits are from 1969 to
-/// 2068, as in other programs.
-fn days(year: u32, digits: usize, month: u32, day: u32) -> Option<i64> {
-    let year = i64::from(match digits {
+/// The date, if there is one. Years with two digits are from 1969 to 2068, as in other programs.
+fn day_of(year: u32, digits: usize, month: u32, day: u32) -> Option<NaiveDate> {
+    let year = match digits {
         4 => year,
         2 if year < 69 => 2000 + year,
         2 => 1900 + year,
         _ => return None,
-    });
-    let is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-    let length = match month {
-        2 => 28 + u32::from(is_leap),
-        4 | 6 | 9 | 11 => 30,
-        1..=12 => 31,
-        _ => return None,
     };
-    if !(1..=length).contains(&day) {
-        return None;
-    }
-    // Let the year start in March, so that a leap day is its last day.
-    let (month, day) = (i64::from(month), i64::from(day));
-    let year = if month <= 2 { year - 1 } else { year };
-    let in_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    Some(365 * year + year / 4 - year / 100 + year / 400 + in_year - 719_468)
+    NaiveDate::from_ymd_opt(year.cast_signed(), month, day)
 }
 
 /// Writes a date or time in the style of ISO 8601, without a fraction of a second if it is 0.
 pub fn written(micros: i64, with_time: bool) -> String {
-    let (days, rest) = (micros.div_euclid(DAY), micros.rem_euclid(DAY));
-    let shifted = days + 719_468;
-    let era = shifted.div_euclid(146_097);
-    let of_era = shifted.rem_euclid(146_097);
-    let year = (of_era - of_era / 1460 + of_era / 36_524 - of_era / 146_096) / 365;
-    let in_year = of_era - (365 * year + year / 4 - year / 100);
-    let month = (5 * in_year + 2) / 153;
-    let day = in_year - (153 * month + 2) / 5 + 1;
-    let month = if month < 10 { month + 3 } else { month - 9 };
-    let year = year + 400 * era + i64::from(month <= 2);
-    let date = format!("{year:04}-{month:02}-{day:02}");
+    let time = date_time(micros).naive_utc();
+    let date = format!("{:04}-{:02}-{:02}", time.year(), time.month(), time.day());
     if !with_time {
         return date;
     }
-    let (seconds, fraction) = (rest / SECOND, rest % SECOND);
-    let (hour, minute, second) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
-    let fraction = match fraction {
+    let fraction = match time.nanosecond() {
         0 => String::new(),
-        _ => format!(".{fraction:06}").trim_end_matches('0').to_owned(),
+        nanos => format!(".{nanos:09}").trim_end_matches('0').to_owned(),
     };
-    format!("{date} {hour:02}:{minute:02}:{second:02}{fraction}")
+    format!("{date} {:02}:{:02}:{:02}{fraction}", time.hour(), time.minute(), time.second())
+}
+
+/// The time that is so many microseconds after 1970. The calendar ends about 262,000 years from now, in both directions.
+pub fn date_time(micros: i64) -> DateTime<Utc> {
+    let end = if micros < 0 { DateTime::<Utc>::MIN_UTC } else { DateTime::<Utc>::MAX_UTC };
+    DateTime::from_timestamp_micros(micros).unwrap_or(end)
 }
 
 /// What the cells of a column reveal about the order of day, month and year.
@@ -352,6 +334,9 @@ mod tests {
             ("2026-12-22 10:31:05.5 +0000 UTC", "2026-12-22 10:31:05.5"),
             ("22-Dec-26", "2026-12-22"),
             ("1/2/2024 12:05 AM", "2024-02-01 00:05:00"),
+            ("2016-12-31 23:59:60.5", "2017-01-01 00:00:00.5"),
+            ("2017-01-01T00:59:60+01:00", "2017-01-01 00:00:00"),
+            ("0000-01-01", "0000-01-01"),
             ("29.02.2000", "2000-02-29"),
             ("1969-12-31 23:59:59", "1969-12-31 23:59:59"),
         ] {

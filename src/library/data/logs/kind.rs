@@ -1,6 +1,7 @@
 //! What a field of a line may contain.
 
 use crate::times;
+use chrono::{Month, NaiveDate};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -137,46 +138,24 @@ fn with_month_name(text: &str) -> Option<times::Moment> {
     let [d, e, b'/', _, _, _, b'/', c, x, y, z, b':', h, i, b':', o, p, b':', s, t] = *begin else {
         return None;
     };
-    let month = b"JanFebMarAprMayJunJulAugSepOctNovDec"
-        .chunks(3)
-        .position(|name| *name == begin[3..6])? as u8
-        + 1;
-    let iso = [
-        c,
-        x,
-        y,
-        z,
-        b'-',
-        b'0' + month / 10,
-        b'0' + month % 10,
-        b'-',
-        d,
-        e,
-        b' ',
-        h,
-        i,
-        b':',
-        o,
-        p,
-        b':',
-        s,
-        t,
-    ];
-    let (local, _) = times::parse_unambiguous(std::str::from_utf8(&iso).ok()?)?;
     let number = |digits: &[u8]| {
         digits
             .iter()
-            .try_fold(0, |sum, it| it.is_ascii_digit().then(|| 10 * sum + i64::from(it - b'0')))
+            .try_fold(0, |sum, it| it.is_ascii_digit().then(|| 10 * sum + u32::from(it - b'0')))
     };
+    let month = text.get(3..6)?.parse::<Month>().ok()?.number_from_month();
+    let date =
+        NaiveDate::from_ymd_opt(number(&[c, x, y, z])?.cast_signed(), month, number(&[d, e])?)?;
+    let local = date.and_hms_opt(number(&[h, i])?, number(&[o, p])?, number(&[s, t])?)?;
     let shift = match rest {
-        [b'.', millis @ ..] if millis.len() == 3 => 1000 * number(millis)?,
+        [b'.', millis @ ..] if millis.len() == 3 => 1000 * i64::from(number(millis)?),
         [b' ', sign @ (b'+' | b'-'), zone @ ..] if zone.len() == 4 => {
-            let minutes = 60 * number(&zone[..2])? + number(&zone[2..])?;
+            let minutes = i64::from(60 * number(&zone[..2])? + number(&zone[2..])?);
             60_000_000 * if *sign == b'+' { -minutes } else { minutes }
         }
         _ => return None,
     };
-    Some((local + shift, true))
+    Some((local.and_utc().timestamp_micros() + shift, true))
 }
 
 /// Microseconds of a time from 1973 to 5138 in seconds, milli-, micro- or nanoseconds. In that

@@ -1,6 +1,7 @@
 //! Ticks of a time axis, at round fractions of a second, or at whole minutes, hours, days, months or years.
 
-use pillars_data::written_time;
+use chrono::{Datelike as _, Month, Timelike as _};
+use pillars_data::{date_time, written_time};
 
 const MINUTE: f64 = 60.0;
 const HOUR: f64 = 60.0 * MINUTE;
@@ -33,9 +34,6 @@ const STEPS: [f64; 20] = [
 /// The largest number of ticks; their texts stand side by side.
 const MOST: f64 = 7.0;
 
-const MONTHS: [&str; 12] =
-    ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
-
 /// A time in seconds since 1970, with its date.
 pub fn moment(seconds: f64) -> String {
     written_time((seconds * 1e6).round() as i64, true)
@@ -67,9 +65,9 @@ fn within_seconds(low: f64, high: f64, step: i64) -> (Vec<f64>, Vec<String>) {
     let tick = |nth: i64| {
         let micros = nth * step;
         let (whole, fraction) = (micros.div_euclid(1_000_000), micros.rem_euclid(1_000_000));
-        let second = moment(whole as f64);
+        let second = date_time(whole.saturating_mul(1_000_000)).time();
         let places = &format!("{fraction:06}")[..6 - step.ilog10() as usize];
-        (micros as f64 / 1e6, format!("{}.{places}", second.split(' ').nth(1).unwrap_or_default()))
+        (micros as f64 / 1e6, format!("{second}.{places}"))
     };
     (steps(low).ceil() as i64..=steps(high).floor() as i64).map(tick).unzip()
 }
@@ -82,28 +80,20 @@ fn months(low: f64, high: f64, least: f64) -> Vec<f64> {
         .unwrap_or(6000);
     let days = (low / DAY).ceil() as i64..=(high / DAY).floor() as i64;
     let is_first = |day: &f64| {
-        let (year, month, of_month) = date(*day);
-        of_month == 1 && (12 * year + month - 1) % every == 0
+        let date = date_time((day * 1e6) as i64);
+        date.day() == 1 && (12 * date.year() + date.month0().cast_signed()) % every == 0
     };
     days.map(|day| day as f64 * DAY).filter(is_first).collect()
 }
 
-/// The year, the month and the day.
-fn date(seconds: f64) -> (i32, i32, i32) {
-    let text = written_time((seconds * 1e6) as i64, false);
-    let mut parts = text.rsplitn(3, '-').map(|part| part.parse().unwrap_or(0));
-    let (day, month) = (parts.next().unwrap_or(0), parts.next().unwrap_or(0));
-    (parts.next().unwrap_or(0), month, day)
-}
-
 fn text(seconds: f64, with_time: bool, with_seconds: bool) -> String {
-    let (year, month, day) = date(seconds);
-    let name = MONTHS[usize::try_from(month - 1).unwrap_or(0).min(11)];
+    let time = date_time((seconds * 1e6) as i64);
     if with_time && seconds % DAY != 0.0 {
-        let whole = written_time((seconds * 1e6) as i64, true);
-        let time = whole.split(' ').nth(1).unwrap_or_default();
-        return time[..if with_seconds { 8 } else { 5 }].to_owned();
+        let second = if with_seconds { format!(":{:02}", time.second()) } else { String::new() };
+        return format!("{:02}:{:02}{second}", time.hour(), time.minute());
     }
+    let (year, month, day) = (time.year(), time.month(), time.day());
+    let name = Month::try_from(month as u8).map_or("", |month| &month.name()[..3]);
     match (with_time, month, day) {
         (false, 1, 1) => year.to_string(),
         (false, _, 1) => format!("{name} {year}"),

@@ -1,5 +1,7 @@
 //! Reads dates and times in a given format, such as `%y%m%d`.
 
+use chrono::{Month, NaiveDate};
+
 /// The formats that are units of time, each with how many of them make a second.
 pub(super) const UNITS: [(&str, f64); 4] = [("s", 1.0), ("ms", 1e3), ("us", 1e6), ("ns", 1e9)];
 
@@ -8,9 +10,6 @@ const LARGER_UNITS: [(&str, f64); 3] = [("min", 60.0), ("h", 3600.0), ("d", DAY)
 
 /// The length of a day in seconds.
 pub(super) const DAY: f64 = 86_400.0;
-
-const MONTHS: [&str; 12] =
-    ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
 /// How times are written.
 pub(super) enum Format {
@@ -115,7 +114,7 @@ impl Rest<'_> {
                 // From 1969 to 2068, as in other programs.
                 'y' => year = 1969 + (self.number(2, 2)? + 31) % 100,
                 'm' => month = self.number(least, 2)?,
-                'b' => month = (1..).zip(MONTHS).find(|(_, name)| self.takes(name))?.0,
+                'b' => month = self.month()?,
                 'd' => day = self.number(least, 2)?,
                 'H' => seconds += 3600.0 * self.below(24, least)?,
                 'M' => seconds += 60.0 * self.below(60, least)?,
@@ -128,7 +127,15 @@ impl Rest<'_> {
                 _ => seconds -= self.offset()?,
             }
         }
-        self.0.is_empty().then_some(DAY * days(year, month, day)? + seconds)
+        let date = NaiveDate::from_ymd_opt(year.cast_signed(), month, day)?;
+        self.0.is_empty().then_some(DAY * f64::from(date.to_epoch_days()) + seconds)
+    }
+
+    /// Reads the first three letters of a month's name, and returns its number.
+    fn month(&mut self) -> Option<u32> {
+        let (name, rest) = self.0.split_at_checked(3)?;
+        self.0 = rest;
+        Some(name.parse::<Month>().ok()?.number_from_month())
     }
 
     /// Reads `8:10`, `8:10:05.5`, `8:10:05 PM`, or a duration such as `36:10:05`.
@@ -190,15 +197,4 @@ impl Rest<'_> {
         let split = split.filter(|(start, _)| start.eq_ignore_ascii_case(word));
         split.inspect(|(_, rest)| self.0 = rest).is_some()
     }
-}
-
-/// Days since 1970 of a date in the Gregorian calendar, if there is such a date.
-fn days(year: u32, month: u32, day: u32) -> Option<f64> {
-    let first = |month: u32| {
-        // Let the year start in March, so that a leap day is its last day.
-        let (year, month) = (i64::from(year) - i64::from(month <= 2), i64::from(month + 9) % 12);
-        365 * year + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 - 719_468
-    };
-    let days = first(month) + i64::from(day) - 1;
-    ((1..=12).contains(&month) && day >= 1 && days < first(month + 1)).then_some(days as f64)
 }

@@ -2,6 +2,7 @@
 //! `region=eu` that give the value of a column.
 
 use super::file;
+use percent_encoding::percent_decode_str;
 use polars::functions::concat_df_diagonal;
 use polars::prelude::{Column, DataFrame, DataType, IntoColumn as _, NamedFrom as _, Series};
 use std::collections::BTreeSet;
@@ -99,15 +100,7 @@ fn in_natural_order(name: &str) -> Vec<(usize, Vec<u8>)> {
 
 /// Replaces `%3A` and the like by the characters that they stand for.
 fn unescaped(text: &str) -> String {
-    let mut pieces = text.split('%');
-    let mut bytes = pieces.next().unwrap_or_default().as_bytes().to_vec();
-    for piece in pieces {
-        match piece.get(..2).and_then(|digits| u8::from_str_radix(digits, 16).ok()) {
-            Some(byte) => bytes.extend([byte].into_iter().chain(piece.bytes().skip(2))),
-            None => bytes.extend([b'%'].into_iter().chain(piece.bytes())),
-        }
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+    percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 /// A column of texts as integers, if nothing is lost: `007` stays a text.

@@ -1,5 +1,6 @@
 //! Maps the types in a file to those in this build of polars. Each additional type would make the library larger.
 
+use chrono::NaiveDate;
 use polars::prelude::{
     ArrowDataType, ArrowField, ArrowTimeUnit, DataType, Float32Chunked, Int64Chunked,
     IntoSeries as _, PolarsResult, Series, TimeUnit, TimeZone, pf16, polars_bail,
@@ -107,9 +108,10 @@ fn starts_of_periods(ordinals: &Int64Chunked, frequency: &str) -> PolarsResult<S
     }
 }
 
-/// The first day of a month, both counted from January 1970.
+/// The first day of a month, both counted from January 1970. Beyond the calendar, it is a number that no date has.
 fn first_day(month: i64) -> i64 {
-    // Let the year start in March, so that a leap day is its last day.
-    let (year, month) = (1970 + (month - 2).div_euclid(12), (month - 2).rem_euclid(12));
-    365 * year + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 - 719_468
+    let year = i32::try_from(1970 + month.div_euclid(12)).ok();
+    let first =
+        year.and_then(|year| NaiveDate::from_ymd_opt(year, 1 + month.rem_euclid(12) as u32, 1));
+    first.map_or(i64::MAX, |date| date.to_epoch_days().into())
 }
