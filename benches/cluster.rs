@@ -8,14 +8,17 @@
 //! (TiKV's Raft on turmoil, and stateright), which cargo builds here: without a network or without
 //! a Python there are fewer rows.
 
-use pillars::prelude::{Abd, Dynamo, LastWriterWins, PnCounter, Raft, Replica, Scenario};
-use pillars::tools::sim::Distribution;
-use pillars::truth::commit::TwoPhaseSpec;
-use pillars::truth::explore::{
-    AbdServer, Model, ModelChecker, Network, PaxosServer, RegisterServer, Registers,
+#[path = "../tests/models/tools/two_phase.rs"]
+#[allow(dead_code, reason = "the tests use the rest")]
+mod two_phase;
+
+use pillars::prelude::{
+    Abd, Dynamo, LastWriterWins, Model, ModelChecker, PnCounter, Raft, Replica, Scenario,
 };
+use pillars::tools::sim::Distribution;
 use std::process::Command;
 use std::time::Instant;
+use two_phase::TwoPhaseSpec;
 
 const RUNS: usize = 7;
 
@@ -176,13 +179,6 @@ fn searches(peer: Option<&str>) {
     for rms in [6, 7] {
         search(&format!("two-phase commit, {rms}"), &|| all_states(&TwoPhaseSpec::new(rms)));
     }
-    search("ABD, 2 clients", &|| registers(AbdServer::new(), 2, 2));
-    search("Paxos, 2 clients", &|| registers(PaxosServer::new(), 3, 2));
-    search("Paxos, 3 clients", &|| registers(PaxosServer::new(), 3, 3));
-}
-
-fn registers<S: RegisterServer>(server: S, servers: usize, clients: usize) -> (usize, usize) {
-    all_states(&Network::of(Registers::new(server, servers, clients)))
 }
 
 fn all_states<M: Model>(model: &M) -> (usize, usize) {

@@ -6,7 +6,7 @@
 //! Medians of several runs of a million requests. What each part adds stands in the rows; both print
 //! the mean time to an answer, so that one sees that they simulate the same.
 
-use pillars::prelude::{Cache, Hpa, Load, RequestPath};
+use pillars::prelude::{Cache, Load, Reading, RequestPath};
 use std::process::Command;
 use std::time::Instant;
 
@@ -23,8 +23,8 @@ fn main() {
         ("and a database", plain().hit_ratio(0.0)),
         ("and a cache", cached()),
         ("and quorums of 2", cached().quorums(2, 2)),
-        ("and a scaler", cached().quorums(2, 2).scaled(Hpa::new(0.6), 60.0)),
-        ("all, and a watch", cached().quorums(2, 2).scaled(Hpa::new(0.6), 60.0).watched(8.0)),
+        ("and a scaler", cached().quorums(2, 2).scaled(tracking, 60.0)),
+        ("all, and a watch", cached().quorums(2, 2).scaled(tracking, 60.0).watched(8.0)),
     ];
     let peer = peer();
     println!("{:<18} {:<8} {:>12} {:>9} {:>12}", "path", "who", "requests/s", "ratio", "mean, ms");
@@ -73,4 +73,9 @@ fn peer() -> Vec<(String, f64, f64)> {
             Some((name, parts.next()?.parse().ok()?, parts.next()?.parse().ok()?))
         })
         .collect()
+}
+
+/// Enough servers for a utilisation of 60 %.
+fn tracking(seen: Reading) -> f64 {
+    seen.ready * seen.value / 0.6
 }

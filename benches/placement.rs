@@ -5,10 +5,8 @@
 //!
 //! One thread, medians of several runs.
 
-use pillars::prelude::{
-    BloomFilter, Cache, MerkleTree, Placement, Popularity, Replication, Resharding,
-};
-use pillars::prelude::{Distribution, Trials};
+use pillars::prelude::Trials;
+use pillars::prelude::{BloomFilter, Cache, MerkleTree, Placement, Popularity, Resharding};
 use std::time::Instant;
 
 const KEYS: usize = 1_000_000;
@@ -101,9 +99,6 @@ fn others() {
         Resharding::new(&ring, &Placement::modulo(11), 50_000).rate(1000.0).requests(10_000.0, 0.1);
     let requests = plan.simulate(2, 1).requests.mean as usize * 2;
     row("resharding, requests", requests, || plan.simulate(2, 1).misplaced + 1, 0);
-    let writes = Replication::quorum(5, 3, Distribution::exponential(1.0)).rate(10.0);
-    let trials = Trials::new(2, REQUESTS / 2).warmup(0);
-    row("writes to three of five", REQUESTS, || writes.simulate(trials).latency.n, 0);
 }
 
 fn row(what: &str, count: usize, run: impl Fn() -> usize, bytes: usize) {

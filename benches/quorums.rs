@@ -1,11 +1,11 @@
-//! How fast quorum systems are optimised and searched, beside Quoracle (Whittaker et al., 2021),
+//! How fast quorum systems are optimised, beside Quoracle (Whittaker et al., 2021),
 //! where `PYTHON` (or `python3`) has it.
 //!
 //!     cargo bench --profile cells -p pillars-course --bench quorums
 //!
 //! One thread each, medians of several runs; both must find the same value.
 
-use pillars::prelude::{Failures, Goal, Node, QuorumSearch, QuorumSystem, choose, majority};
+use pillars::prelude::{Failures, Goal, Node, QuorumSystem, choose, majority};
 use std::process::Command;
 use std::time::Instant;
 
@@ -70,27 +70,10 @@ fn five() -> ([Node; 5], [(f64, f64); 9]) {
     (nodes, std::array::from_fn(|i| ((i + 1) as f64 / 10.0, weights[i])))
 }
 
-fn searched(goal: &Goal, nodes: &[Node]) -> f64 {
-    match QuorumSearch::over(nodes).resilience(1).find(goal) {
-        Ok(found) => found.value,
-        Err(error) => panic!("{error}"),
-    }
-}
-
 fn case_study() -> Vec<Task> {
     let ([a, b, c, d, e], reads) = five();
-    let nodes = [a, b, c, d, e];
     let paths = QuorumSystem::reading(a * b + a * c * e + d * e + d * c * b);
-    let latency = Goal::latency(reads).load_limit(1.0 / 2000.0);
-    vec![
-        ("five nodes: capacity of paths", Box::new(move || paths.capacity(reads))),
-        ("five nodes: search for load", Box::new(move || searched(&Goal::load(reads), &nodes))),
-        (
-            "five nodes: search for load, 1-resilient",
-            Box::new(move || searched(&Goal::load(reads).f_resilient(1), &nodes)),
-        ),
-        ("five nodes: search for latency", Box::new(move || searched(&latency, &nodes))),
-    ]
+    vec![("five nodes: capacity of paths", Box::new(move || paths.capacity(reads)))]
 }
 
 fn systems() -> Vec<Task> {
@@ -106,9 +89,6 @@ fn systems() -> Vec<Task> {
     let uneven = QuorumSystem::reading(choose(11, uneven));
     let (grid, tree) = (QuorumSystem::grid(n(20), 5), QuorumSystem::tree(n(31)));
     let wall = QuorumSystem::wall(n(21), &[1, 2, 3, 4, 5, 6]);
-    let seven: Vec<Node> = (0..7)
-        .map(|i| n(7)[i].capacity(1000.0 * (1 + i % 3) as f64).latency((1 + i) as f64))
-        .collect();
     vec![
         ("load, majority of 9", Box::new(move || nine.load(0.5))),
         ("load, grid 4 x 5", load(grid.clone())),
@@ -142,16 +122,6 @@ fn systems() -> Vec<Task> {
         ("availability, plane of order 5 (31)", {
             let plane = plane(5);
             Box::new(move || plane.availability(Failures::each(0.1)).both)
-        }),
-        ("search, six nodes", {
-            let six: Vec<Node> = seven[..6].to_vec();
-            Box::new(move || searched(&Goal::load(mixed), &six))
-        }),
-        ("search, seven nodes, 100,000 systems", {
-            Box::new(move || {
-                let search = QuorumSearch::over(&seven).resilience(1).limit(100_000);
-                search.find(&Goal::load(mixed).latency_limit(5.0)).map_or(f64::NAN, |f| f.value)
-            })
         }),
     ]
 }

@@ -42,22 +42,6 @@ def tasks(q):
     paths = q.QuorumSystem(reads=a * b + a * c * e + d * e + d * c * b)
     yield "five nodes: capacity of paths", 15, lambda: paths.capacity(read_fraction=FRACTIONS)
 
-    def search(metric, **goal):
-        _, best = q.search(nodes=five, resilience=1, read_fraction=FRACTIONS, **goal)
-        return metric(best)
-
-    def load(best):
-        return best.load(read_fraction=FRACTIONS)
-
-    def latency(best):
-        return best.latency(read_fraction=FRACTIONS).total_seconds()
-
-    yield "five nodes: search for load", 3, lambda: search(load)
-    yield "five nodes: search for load, 1-resilient", 3, lambda: search(load, f=1)
-    yield "five nodes: search for latency", 3, lambda: search(
-        latency, optimize="latency", load_limit=1 / 2000
-    )
-
     def plain(count):
         return [q.Node(f"n{i:02}") for i in range(count)]
 

@@ -14,7 +14,7 @@ fn main() {
         .expect("stateright among the dependencies");
     let folder = Path::new(manifest).parent().unwrap().join("examples");
     let to = env::var("OUT_DIR").unwrap();
-    for name in ["2pc", "linearizable-register", "paxos", "raft"] {
+    for name in ["2pc", "raft"] {
         let text = fs::read_to_string(folder.join(format!("{name}.rs"))).unwrap();
         // A file that is included may not speak of itself.
         let code = text.lines().filter(|line| !line.starts_with("//!"));

@@ -4,7 +4,6 @@ use pillars::prelude::*;
 use pillars::tools::actor::{DataReplica, Service};
 use pillars::tools::data::Data;
 use pillars::tools::doubt::{Cause, with_doubts};
-use pillars::truth::commit::TwoPhaseRegister;
 
 const SEED: u64 = 29;
 
@@ -57,7 +56,6 @@ fn every_store_has_the_runs_of_a_survey_with_the_same_seed() {
     runs_as_in_a_survey(MultiPaxos::new);
     runs_as_in_a_survey(Raft::new);
     runs_as_in_a_survey(Pbft::new);
-    runs_as_in_a_survey(TwoPhaseRegister::new);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 //! saw in many runs.
 
 use crate::said::each_says;
-use pillars::experiment::{HistoryTimeline as _, SurveyTimeline as _};
+use pillars::experiment::{HistoryTimeline as _, Measures as _, SurveyTimeline as _};
 use pillars::prelude::{
     Abd, CallOf, ConsistencyChecker, CounterCall, CounterReply, CounterSpec, Dynamo, History,
     KeyValueCall, LastWriterWins, MultiValueRegister, MultiValueReply, OrSet, Outbox, Outcome,

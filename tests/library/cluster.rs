@@ -2,9 +2,10 @@
 //! regions, and an end for those that find none.
 
 use crate::said::each_says;
+use pillars::experiment::Measures;
 use pillars::prelude::{
     Abd, CallOf, CounterCall, CounterReply, CounterSpec, Distribution, Outbox, Property, Replica,
-    Request, Rich as _, Scenario, Schedule, Verdict, surveys,
+    Request, Scenario, Schedule, Verdict,
 };
 
 /// A counter whose replicas keep the larger number they have heard of, and its property: no
@@ -102,17 +103,6 @@ fn runs_that_end_at_a_broken_property_are_not_counted_as_linearizable() {
     assert!(forgetful.safe().mean < 0.5, "{}", forgetful.safe());
     assert_eq!(forgetful.linearizable().mean, f64::from(linearizable) / 50.0);
     assert!(forgetful.converged().mean <= f64::from(converged) / 50.0);
-    // In a table they have a column, which is not there where there are none.
-    let sound = scenario.survey(|_| Larger { number: 0, forgets: false }, 50);
-    let table = surveys(&[("forgetful", &forgetful), ("sound", &sound)], &[]);
-    let ended = table.column("ended at a broken property");
-    assert_eq!(ended, [1.0 - forgetful.safe().mean, 0.0]);
-    assert_eq!(table.column("linearizable")[0], forgetful.linearizable().mean);
-    let calm = surveys(&[("sound", &sound)], &[]);
-    assert!(!calm.bundle().text("text/plain").unwrap().contains("broken"));
-    let fewer = scenario.survey(|_| Larger { number: 0, forgets: false }, 20);
-    let both = surveys(&[("sound", &sound), ("fewer", &fewer)], &[]).bundle();
-    assert!(both.text("text/plain").unwrap().starts_with("20 to 50 runs each"));
 }
 
 #[test]

@@ -64,7 +64,7 @@ fn one_node_is_mm1_and_mg1() {
             assert!((total.utilization.unwrap() / load - 1.0).abs() < 0.03, "{total:?}");
             assert!((total.queue.unwrap() / (load * wait) - 1.0).abs() < 0.15, "{total:?}");
             if service == Distribution::exponential(1.0) {
-                agrees(found.latency(0.9), 10_f64.ln() / (1.0 - load));
+                agrees(found.latency_quantile(0.9), 10_f64.ln() / (1.0 - load));
             }
         }
     }

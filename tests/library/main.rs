@@ -1,4 +1,4 @@
-//! The library as cells use it: models together with their charts and tables, and under their earlier names.
+//! The library as cells use it: models together with their charts and tables.
 
 #[path = "../models/precision.rs"]
 mod precision;
@@ -8,8 +8,6 @@ mod said;
 mod builtin_stores;
 mod cap;
 mod cluster;
-mod earlier_names;
-mod earlier_paths;
 mod experiment_measures;
 mod failed_requests;
 mod figures;

@@ -212,6 +212,4 @@ fn a_partition_makes_a_counters_reads_stale_and_its_updates_late() {
 
     let figure = results.chart("").bundle();
     assert!(figure.text("text/plain").unwrap().contains("visible everywhere after (ms)"));
-    let table = surveys(&[("counter", &runs)], &[]);
-    assert_eq!(table.column("visible_p99"), [runs.visibility(0.99).mean]);
 }

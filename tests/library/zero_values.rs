@@ -110,17 +110,8 @@ fn other_models_take_zero() {
     let perfect = CommitWait::nodes(3).uncertainty(0.0).work(0.0).run(0);
     assert!(perfect.iter().all(|it| (it.acknowledged - it.started).abs() < 1e-6));
 
-    let uncached = Discovery::new(10, 100.0).requests(5.0).ttl(0.0);
-    assert!((uncached.messages() - 5.0).abs() < 1e-9);
-
-    // A request that may not wait is served only if it finds the server idle, as in M/M/1/1.
-    let impatient = SheddingPolicy::deadline(0.0);
-    agrees(Overload::new(1.0, 1.0, 100.0).simulate(&impatient, TRIALS).goodput, 0.5);
-
     let nodes = Placement::bounded(4, 10, 0.0).assign(1_000);
     assert!((0..4).all(|node| nodes.iter().filter(|it| **it == node).count() == 250));
-
-    assert!((Release::canary(0.1, 0.0).exposed(10.0) - 10.0).abs() < 1e-9);
 
     let never_open = CircuitBreakerConfig::consecutive(3).open_for(0.0);
     assert_eq!(never_open.refused_in_health(10.0, 0.1), Some(0.0));

@@ -4,16 +4,13 @@ use crate::sources::{code, sources};
 use std::collections::BTreeSet;
 
 /// Methods with another signature, on which readers' notebooks rely. None may be added.
-const EXCEPTIONS: [&str; 14] = [
+const EXCEPTIONS: [&str; 11] = [
     "AverageRunLength::simulate",
-    "BlockingWindow::simulate",
     "Cache::theory",
-    "Credits::theory",
     "Healing::simulate",
     "Healing::theory",
     "LeakyBucket::theory",
     "MerkleTree::simulate",
-    "Replication::theory",
     "RequestPath::simulate",
     "RequestPath::theory",
     "Resharding::simulate",
@@ -23,8 +20,7 @@ const EXCEPTIONS: [&str; 14] = [
 
 fn models() -> impl Iterator<Item = (String, String)> {
     let files = sources("src/library/models").into_iter();
-    let files =
-        files.filter(|(file, _)| !file.ends_with("aliases.rs") && !file.ends_with("tests.rs"));
+    let files = files.filter(|(file, _)| !file.ends_with("tests.rs"));
     files.map(|(file, text)| (file, code(&text)))
 }
 

@@ -61,10 +61,10 @@ fn reached<'a>(graph: &'a Graph, from: &'a Path) -> BTreeSet<&'a Path> {
 fn graph(folder: &str) -> Graph {
     let mut modules: BTreeMap<Path, String> = BTreeMap::new();
     for (file, text) in sources(folder) {
-        if !file.ends_with("tests.rs") && !file.ends_with("aliases.rs") {
+        if !file.ends_with("tests.rs") {
             let name = file[folder.len() + 1..].trim_end_matches(".rs").trim_end_matches("/mod");
             // These folders are no modules.
-            let name = name.trim_start_matches("earlier/").trim_start_matches("runtime/");
+            let name = name.trim_start_matches("runtime/");
             let module = if ["lib", "mod"].contains(&name) {
                 vec![]
             } else {

@@ -16,33 +16,10 @@ mod two_phase_commit {
 }
 
 #[allow(dead_code, unused_imports, clippy::all)]
-mod register {
-    include!(concat!(env!("OUT_DIR"), "/linearizable-register.rs"));
-
-    pub fn search(client_count: usize, server_count: usize, threads: usize) -> (u64, u64) {
-        let network = Network::new_unordered_nonduplicating([]);
-        super::search(AbdModelCfg { client_count, server_count, network }.into_model(), threads)
-    }
-}
-
-#[allow(dead_code, unused_imports, clippy::all)]
-mod synod {
-    include!(concat!(env!("OUT_DIR"), "/paxos.rs"));
-
-    pub fn search(client_count: usize, threads: usize) -> (u64, u64) {
-        let network = Network::new_unordered_nonduplicating([]);
-        let model = PaxosModelCfg { client_count, server_count: 3, network }.into_model();
-        super::search(model, threads)
-    }
-}
-
-#[allow(dead_code, unused_imports, clippy::all)]
 mod raft {
     include!(concat!(env!("OUT_DIR"), "/raft.rs"));
 }
 
-pub use register::search as abd;
-pub use synod::search as paxos;
 pub use two_phase_commit::search as two_phase;
 
 /// States and steps, breadth first.

@@ -62,9 +62,6 @@ fn search() {
         let who = format!("stateright, {threads} threads");
         row(&who, "two-phase commit, 6", median(|_| examples::two_phase(6, threads)));
         row(&who, "two-phase commit, 7", median(|_| examples::two_phase(7, threads)));
-        row(&who, "ABD, 2 clients", median(|_| examples::abd(2, 2, threads)));
-        row(&who, "Paxos, 2 clients", median(|_| examples::paxos(2, threads)));
-        row(&who, "Paxos, 3 clients", median(|_| examples::paxos(3, threads)));
     }
 }
 

@@ -71,8 +71,6 @@ pub fn of_items(library: &Library, ids: &[Id], others: &[Id], detail: Detail) ->
     if is_pair || ids.iter().all(|id| item(id).path == first.path) {
         ids.iter().for_each(|id| describe(&mut page, library, *id, detail));
     } else {
-        let mut ids = ids.to_vec();
-        ids.sort_by_key(|id| is_earlier(library, *id));
         page.list("Several items have this name", ids.iter().take(MOST).map(|id| row(item(id))));
         if ids.len() > MOST {
             page.text(&format!("There are {} more.", ids.len() - MOST));
@@ -81,13 +79,6 @@ pub fn of_items(library: &Library, ids: &[Id], others: &[Id], detail: Detail) ->
     let others = others.iter().filter(|id| !ids.contains(id));
     page.list("Other items with this name", others.map(|id| row(item(id))));
     Some(page.media())
-}
-
-/// Whether the documentation of the item, or of its type, marks it as a model or a form that only old programs use.
-pub fn is_earlier(library: &Library, id: Id) -> bool {
-    let mut owners = std::iter::successors(Some(id), |id| library.item(*id).owner);
-    let marks = ["\nAn earlier model, succeeded by ", "\nAn earlier form, succeeded by "];
-    owners.any(|id| marks.iter().any(|mark| library.item(id).entry.docs.contains(mark)))
 }
 
 fn row(item: &Item) -> (&str, String) {
@@ -120,9 +111,7 @@ pub fn describe(page: &mut Page, library: &Library, id: Id, detail: Detail) {
         let owner = library.item(name.item).owner;
         owner.is_some_and(|owner| owner != id && library.item(owner).role == Role::Trait)
     };
-    let (given, mut own): (Vec<_>, Vec<_>) =
-        library.inside(&[id]).into_iter().partition(is_from_trait);
-    own.sort_by_key(|name| is_earlier(library, name.item));
+    let (given, own): (Vec<_>, Vec<_>) = library.inside(&[id]).into_iter().partition(is_from_trait);
     for (role, heading, _) in Role::ALL {
         let rows = own.iter().map(|name| (name, library.item(name.item)));
         let rows = rows.filter(|(_, inner)| inner.role == role).map(|(name, inner)| {

@@ -8,7 +8,7 @@ use pillars_jupyter::{Detail, Media};
 const EXACT: usize = 0;
 
 /// Lists the items whose name or documentation contains all words of `query`, the best match first. If a single word
-/// is the name of only one item, that item is described. Earlier models come last, unless the query is their name.
+/// is the name of only one item, that item is described.
 pub fn search(library: &Library, query: &str, detail: Detail) -> Option<Media> {
     let query = query.to_lowercase();
     let words = query.split(|c: char| c.is_whitespace() || c == ':').filter(|it| !it.is_empty());
@@ -18,11 +18,7 @@ pub fn search(library: &Library, query: &str, detail: Detail) -> Option<Media> {
     }
     let found = library.listed().filter_map(|(id, item)| Some((rank(item, &words)?, id, item)));
     let mut found: Vec<_> = found.collect();
-    found.sort_by_key(|(rank, id, item)| {
-        let is_last = help::is_earlier(library, *id);
-        let is_named = *rank == EXACT && (item.owner.is_none() || !is_last);
-        (!is_named, is_last, *rank, item.owner.is_some(), !item.import.is_empty())
-    });
+    found.sort_by_key(|(rank, _, item)| (*rank, item.owner.is_some(), !item.import.is_empty()));
     let mut page = Page::default();
     match &found[..] {
         [] => return None,

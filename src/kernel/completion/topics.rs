@@ -11,7 +11,7 @@ struct Topic {
     example: &'static str,
 }
 
-const TOPICS: [Topic; 7] = [
+const TOPICS: [Topic; 6] = [
     Topic {
         terms: &[
             "cap",
@@ -46,8 +46,7 @@ results.during(200.0..1000.0).throughput()",
         terms: &["election", "leader election", "election timeout", "failover time", "downtime", "longest outage"],
         text: "The failover time is the time for which a store serves nobody after its leader has crashed. In a \
                `Scenario`, `longest_outage()` of the results measures it as clients see it; see \
-               `?OverTime::longest_outage`. The model `Elections` simulates only Raft's election, with its timeouts \
-               and split votes, as in figure 16 of the Raft paper; see `?Elections`.",
+               `?OverTime::longest_outage`.",
         example: "\
 let crash = Scenario::nodes(3).arrivals(Arrivals::poisson(0.3)).crash(0, 1000.0..3000.0).until(3000.0);
 let raft = System::of(3, |node| Raft::new(node).led_by(0));
@@ -81,12 +80,6 @@ let results = System::of(3, Abd::new).simulate(&busy, Trials::runs(10));
 let busy = Scenario::nodes(3).arrivals(Arrivals::poisson(0.2)).service(Distribution::exponential(0.5));
 let retrying = busy.timeout(50.0).retries(Backoff::constant(1.0, 3));
 System::of(3, Abd::new).find_outage(&retrying, 1)",
-    },
-    Topic {
-        terms: &["scenario::survey", "scenario.survey"],
-        text: "`scenario.survey(Raft::new, 10)` is an earlier form, which still works. The form below runs the \
-               library's stores in the same way as your own actors, and gives the same results for the same seed.",
-        example: "System::of(3, Raft::new).simulate(&Scenario::nodes(3), Trials::runs(10).seed(1))",
     },
 ];
 

@@ -3,7 +3,6 @@
 mod advice;
 mod colour;
 mod render;
-mod upgrades;
 
 pub use crate::compiler::diagnostic::{Diagnostic, Level};
 
@@ -74,12 +73,9 @@ pub fn underlines(
 ) -> Vec<Underline> {
     let underline = |error: &Diagnostic| {
         let mut underline = render::underline(error, lines, cell)?;
-        let advice = upgrades::advice(error, &cell.code)
-            .map(str::to_owned)
-            .or_else(|| advice::advice(error, false));
         if !causes.is_empty() {
             underline.help = causes.to_vec();
-        } else if let Some(advice) = advice {
+        } else if let Some(advice) = advice::advice(error, false) {
             underline.help = vec![advice];
         }
         underline.message = without_crates(failed_assertion(error).unwrap_or(&underline.message));
@@ -141,8 +137,7 @@ fn shown(error: &Diagnostic, lines: &Lines, cell: &Cell, may_guess: bool) -> Sho
     if advice::mixes_numbers(&error.message) {
         text = without_other_types(&text);
     }
-    let upgrade = upgrades::advice(error, &cell.code).map(str::to_owned);
-    if let Some(advice) = upgrade.or_else(|| advice::advice(error, may_guess)) {
+    if let Some(advice) = advice::advice(error, may_guess) {
         text.push_str(&format!("help: {advice}\n"));
     }
     Shown { headline: without_crates(&render::headline(error, lines)), text }

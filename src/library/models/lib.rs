@@ -15,8 +15,8 @@
 //! | [`work`] | queues, Markov chains, load balancers, networks, fan-out, MapReduce, retries, data locality |
 //! | [`state`] | quorums, staleness, data placement, caches, replication protocols, CRDTs |
 //! | [`truth`] | Raft, Paxos, Byzantine agreement, clocks, transactions |
-//! | [`control`] | autoscalers, circuit breakers, rate limiters, load shedding, back-pressure, failure detectors, gossip, operations |
-//! | [`intelligence`] | forecasts, anomaly detection, bandits, adaptive limits, chaos experiments, self-healing |
+//! | [`control`] | autoscalers, circuit breakers, rate limiters, load shedding, failure detectors, gossip, operations |
+//! | [`intelligence`] | anomaly detection, bandits, adaptive limits, redundancy, self-healing |
 //! | [`request`] | the path of a request through all five pillars |
 //! | [`labs`] | the objects and the judge of the five labs |
 //!
@@ -36,8 +36,6 @@
 //! rely. A [`Scenario`](tools::cluster::Scenario) contains its seed, because it is a reproducible
 //! test case.
 
-#[doc(hidden)]
-pub mod aliases;
 #[doc(hidden)]
 pub mod instances;
 pub mod request;
@@ -105,10 +103,10 @@ pub mod control {
 }
 
 pub mod intelligence {
-    //! Intelligence: systems that forecast, detect anomalies, learn, adapt, and repair themselves.
+    //! Intelligence: systems that detect anomalies, learn, adapt, and repair themselves.
     //!
-    //! Loads are synthetic ([`Trace`]), so that the truth is known. Measurements come with confidence
-    //! intervals, and are compared with a closed form, a bound, or a control without faults.
+    //! Measurements come with confidence intervals,
+    //! and are compared with a closed form, a bound, or a control without faults.
 
     pub use pillars_intelligence::*;
 }

@@ -13,7 +13,7 @@
 //! | module | contents |
 //! |---|---|
 //! | [`prelude`] | every name that a cell has in scope |
-//! | [`experiment`] | sweeps, claims, and comparisons of surveys |
+//! | [`experiment`] | sweeps, claims, and the measures of simulations |
 //! | [`outage`] | the search for a short fault after which a system does not recover |
 //! | [`chart`], [`table`] | charts, panels, heat maps, timelines, space-time diagrams, and tables |
 //! | [`processes`] | actors and replicas on a real network |
@@ -42,7 +42,6 @@
 compile_error!("the program `pillars` is older than these sources: install it again from them");
 
 // What readers call.
-mod aliases;
 #[cfg(unix)]
 mod ask;
 pub mod chart;
@@ -141,6 +140,3 @@ pub use chart::plotters;
 pub use serde_json;
 
 pub use pillars_models::{control, data, intelligence, request, state, tools, truth, work};
-
-#[doc(hidden)]
-pub use pillars_models::aliases::in_root::*;

@@ -32,7 +32,7 @@ CASES = [
     ("shop.nothing_of_that_kind¦", set(), {"opens"}),
     # Paths into the library, and earlier names, which are understood but not offered.
     ("pillars::tools::¦", {"fuzz", "model_check"}, {"deadline", "Queue"}),
-    ("pillars::tools::model_check::Sends::¦", {"send"}, {"simulate"}),
+    ("pillars::tools::actor::Context::¦", {"send"}, {"simulate"}),
     ("Protoc¦", set(), {"Protocol"}),
     ("Strea¦", set(), {"Stream"}),
     ("Stream::¦", {"new"}, set()),

@@ -3,7 +3,6 @@
 use super::passes;
 use pillars::prelude::*;
 use pillars::tools::actor::Service;
-use pillars::truth::commit::TwoPhaseRegister;
 
 fn served(nodes: usize, service: f64) -> Scenario {
     Scenario::nodes(nodes).service(Distribution::exponential(service))
@@ -63,7 +62,6 @@ at_half_capacity! {
     multi_paxos: MultiPaxos::new,
     paxos: Paxos::new,
     pbft: Pbft::new,
-    two_phase_register: TwoPhaseRegister::new,
     abd: Abd::new,
     dynamo: |_| Dynamo::new(3, 2, 2),
     sloppy_dynamo: |_| Dynamo::new(3, 2, 2).sloppy(),

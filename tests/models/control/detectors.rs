@@ -3,7 +3,7 @@
 use crate::columns::Named as _;
 use crate::precision::Precision as _;
 use crate::said::each_says;
-use pillars_control::{Chen, Detector, Heartbeat, Link, PhiAccrualDetector, Swim, Timeout};
+use pillars_control::{Detector, Heartbeat, Link, PhiAccrualDetector, Swim, Timeout};
 use pillars_core::sim::{Distribution, Trials};
 
 fn near(a: f64, b: f64, relative: f64) -> bool {
@@ -78,20 +78,6 @@ fn phi_is_wrong_as_often_as_it_says() {
         link.detection(PhiAccrualDetector::new(3.0, 1.0), Trials::new(4, 200).warmup(100)).mean
     };
     assert!(time(0.01) < time(0.5));
-}
-
-#[test]
-fn chens_detector_knows_when_beats_are_due() {
-    let link = Link::new(1.0, Distribution::deterministic(0.2));
-    let time = link.detection(Chen::new(1.0, 0.3, 10), Trials::new(10, 2000).seed(2));
-    // The next is due 1 after the last; on average half a period after the crash.
-    assert!(time.precise_error(0.5 + 0.2 + 0.3) < 2.0, "{time}");
-    // With lost beats it is not slower, and a time-out from the latest beat is.
-    let noisy = Link::new(1.0, Distribution::exponential(0.1));
-    let trials = Trials::new(10, 20_000).seed(5);
-    let chen = noisy.healthy(Chen::new(1.0, 0.3, 1000), trials);
-    // P(delay > mean + margin) = e^-4.
-    assert!(near(chen.mistakes.mean, (-4.0f64).exp(), 0.1), "{chen:?}");
 }
 
 #[test]
@@ -265,8 +251,6 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
     let link = || Link::new(1.0, Distribution::exponential(0.1));
     let cases: Vec<Case> = vec![
         (Box::new(|| _ = Timeout::new(f64::NAN)), "the timeout must be a positive number"),
-        (Box::new(|| _ = Chen::new(1.0, -0.1, 5)), "the margin must be a number of at least 0"),
-        (Box::new(|| _ = Chen::new(1.0, 0.1, 0)), "heartbeats in the window must be at least 1"),
         (
             Box::new(|| _ = PhiAccrualDetector::new(0.0, 1.0)),
             "the threshold must be a positive number",

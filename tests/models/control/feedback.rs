@@ -1,9 +1,9 @@
-//! Scaling by feedback: the loop's margins, the rule of Kubernetes, fluid and queue.
+//! Scaling by feedback: the loop's margins, fluid and queue.
 
 use crate::columns::Named as _;
 use crate::precision::Precision as _;
 use crate::said::each_says;
-use pillars_control::{Hpa, Load, Metric, Pid, Plant, Reading, Scaler, Service, Threshold};
+use pillars_control::{Load, Metric, Pid, Plant, Reading, Service};
 
 fn near(a: f64, b: f64, relative: f64) -> bool {
     (a - b).abs() <= relative * b.abs()
@@ -126,82 +126,6 @@ fn the_service_rings_where_its_plant_says() {
     assert!(near(*service.run(fine, 40_000.0).wanted.last().unwrap(), 20.1, 1e-3));
 }
 
-fn reading(now: f64, value: f64, ready: f64, wanted: f64) -> Reading {
-    Reading { now, period: 15.0, value, ready, wanted, least: 1.0, most: 100.0 }
-}
-
-/// Kubernetes' documentation: ceil(current x ratio), 200m for 100m doubles, 50m halves; tolerance
-/// .1; the highest of the recommendations of 300 s on the way down.
-#[test]
-fn the_autoscaler_follows_its_documentation() {
-    let hpa = Hpa::new(0.5);
-    for (value, ready, wanted, desired) in [
-        (1.0, 4.0, 4.0, 8.0),
-        (0.25, 4.0, 4.0, 2.0),
-        (0.55, 4.0, 4.0, 4.0),
-        (0.45, 4.0, 4.0, 4.0),
-        (0.56, 4.0, 4.0, 5.0),
-        (0.44, 10.0, 10.0, 9.0),
-        (0.1, 3.0, 3.0, 1.0),
-        // Starting servers are taken as doing nothing: no second doubling.
-        (1.0, 4.0, 8.0, 8.0),
-        (1.0, 4.0, 6.0, 8.0),
-        (0.8, 4.0, 8.0, 8.0),
-    ] {
-        assert_eq!(hpa.desired(value, ready, wanted), desired, "{value}, {ready}, {wanted}");
-    }
-    assert_eq!(Hpa::new(0.5).counts_starting().desired(1.0, 4.0, 8.0), 16.0);
-    let mut hpa = Hpa::new(0.5);
-    assert_eq!(hpa.wants(reading(0.0, 1.0, 5.0, 5.0)), 10.0);
-    // Low from now on: it stays for 300 s.
-    for at in 1..=20 {
-        assert_eq!(hpa.wants(reading(15.0 * f64::from(at), 0.1, 10.0, 10.0)), 10.0, "{at}");
-    }
-    assert_eq!(hpa.wants(reading(315.0, 0.1, 10.0, 10.0)), 2.0);
-    let mut hasty = Hpa::new(0.5).stabilisation(0.0, 0.0);
-    assert_eq!(hasty.wants(reading(15.0, 0.1, 10.0, 10.0)), 2.0);
-    // The number at the beginning counts as wanted then.
-    let mut fresh = Hpa::new(0.5);
-    assert_eq!(fresh.wants(reading(15.0, 0.1, 10.0, 10.0)), 10.0);
-    // Upwards only what was wanted for 60 s.
-    let mut slow = Hpa::new(0.5).stabilisation(0.0, 60.0);
-    assert_eq!(slow.wants(reading(0.0, 0.5, 4.0, 4.0)), 4.0);
-    for at in 1..=4 {
-        assert_eq!(slow.wants(reading(15.0 * f64::from(at), 1.0, 4.0, 4.0)), 4.0);
-    }
-    assert_eq!(slow.wants(reading(75.0, 1.0, 4.0, 4.0)), 8.0);
-    let mut limited = Hpa::new(0.1).limited();
-    assert_eq!(limited.wants(reading(15.0, 1.0, 3.0, 3.0)), 7.0);
-    assert_eq!(limited.wants(reading(30.0, 1.0, 10.0, 10.0)), 20.0);
-}
-
-#[test]
-fn the_textbook_rule_overshoots_while_servers_start() {
-    let load = Load::step(50.0, 150.0, 600.0);
-    let service = Service::new(load, 10.0).servers(10).start_up(120.0);
-    let most = |hpa: Hpa| service.run(hpa, 3600.0).wanted.into_iter().fold(0.0, f64::max);
-    let (real, told) = (most(Hpa::new(0.5)), most(Hpa::new(0.5).counts_starting()));
-    assert!(told == 1000.0, "{told}");
-    // 10, 20, 40: the metric of the time before servers work says nothing about them, whether they
-    // begin with a reading or between two.
-    let between = service.clone().start_up(121.0).run(Hpa::new(0.5), 3600.0);
-    let between = between.wanted.into_iter().fold(0.0, f64::max);
-    assert_eq!((real, between), (40.0, 40.0));
-}
-
-#[test]
-fn thresholds_need_a_gap() {
-    // 100 requests a second: 17 servers are busy for 59 %, 16 for 62.5 %.
-    let service = Service::new(Load::constant(100.0), 10.0).servers(17);
-    let flaps = service.run(Threshold::new(0.59, 0.6), 7200.0);
-    let calm = service.run(Threshold::new(0.5, 0.7), 7200.0);
-    assert!(flaps.turns > 100 && calm.changes == 0, "{} and {}", flaps.turns, calm.changes);
-    let paused = service.run(Threshold::new(0.59, 0.6).pause(600.0), 7200.0);
-    assert!(paused.changes <= 12 && paused.changes > 5, "{}", paused.changes);
-    let by_two = service.run(Threshold::new(0.5, 0.55).by(2), 7200.0);
-    assert_eq!(by_two.wanted.last(), Some(&19.0));
-}
-
 /// A step by hand: cost, lateness, and what is left waiting.
 #[test]
 fn a_fluid_by_hand() {
@@ -240,8 +164,8 @@ fn the_queue_comes_to_the_fluid_as_it_grows() {
             .between(1, 10_000)
             .start_up(60.0)
             .goal(5.0);
-        let fluid = service.run(Hpa::new(0.5), 1800.0);
-        let queue = service.simulate(Hpa::new(0.5), 1800.0, 4, 1);
+        let fluid = service.run(tracking(0.5), 1800.0);
+        let queue = service.simulate(tracking(0.5), 1800.0, 4, 1);
         gaps.push((queue.server_hours.mean / fluid.server_hours - 1.0).abs());
         if size > 1.0 {
             assert!(near(queue.server_hours.mean, fluid.server_hours, 0.05), "{queue:?}");
@@ -263,12 +187,9 @@ fn the_queue_comes_to_the_fluid_as_it_grows() {
 fn cost_buys_promptness() {
     let day = Load::diurnal(200.0, 0.6, 7200.0);
     let service = Service::new(day, 10.0).servers(20).start_up(120.0).goal(1.0);
-    let at = |target: f64| service.run(Hpa::new(target), 14_400.0);
+    let at = |target: f64| service.run(tracking(target), 14_400.0);
     let (lean, ample) = (at(0.9), at(0.5));
     assert!(lean.server_hours < ample.server_hours && lean.late_requests > ample.late_requests);
-    // Within the tolerance of what a busy server can show, nothing is ever done.
-    assert_eq!(at(0.95).wanted.iter().copied().fold(0.0, f64::max), 20.0);
-    assert!(at(0.95).late_requests > 0.9);
     let fixed = service.clone().servers(40).run(|seen: Reading| seen.wanted, 14_400.0);
     assert!(fixed.server_hours > lean.server_hours && fixed.late_requests == 0.0);
 }
@@ -277,7 +198,7 @@ fn cost_buys_promptness() {
 fn any_number_of_threads_gives_the_same_bytes() {
     let all = || {
         let load = Load::diurnal(30.0, 0.5, 600.0);
-        format!("{:?}", Service::new(load, 10.0).simulate(Hpa::new(0.5), 900.0, 4, 5))
+        format!("{:?}", Service::new(load, 10.0).simulate(tracking(0.5), 900.0, 4, 5))
     };
     let with = |threads| {
         rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap().install(all)
@@ -306,12 +227,6 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
             "at 15 s it returned NaN",
         ),
         (
-            Box::new(move || _ = service().fractional().simulate(Hpa::new(0.5), 60.0, 2, 1)),
-            "a queue needs whole servers",
-        ),
-        (Box::new(|| _ = Threshold::new(0.7, 0.3)), "0 <= low < high, but they are 0.7 and 0.3"),
-        (Box::new(|| _ = Hpa::new(0.0)), "the target must be a positive number"),
-        (
             Box::new(|| _ = Pid::new(0.5, -1.0, 0.0, 0.0)),
             "the gain kp must be a number of at least",
         ),
@@ -332,4 +247,9 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         (Box::new(|| _ = Plant::new(0.5, 10.0).window(0)), "from 1 to 200 periods"),
     ];
     each_says(cases);
+}
+
+/// Enough servers for this utilisation.
+fn tracking(target: f64) -> impl Fn(Reading) -> f64 + Clone + Send + Sync + 'static {
+    move |seen| seen.ready * seen.value / target
 }

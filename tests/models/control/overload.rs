@@ -1,14 +1,13 @@
-//! Breakers, buckets, shedding, back-pressure, health checks: against theory, published values and
+//! Breakers, buckets, health checks: against theory, published values and
 //! second methods.
 
 use crate::columns::Named as _;
 use crate::precision::Precision as _;
 use pillars_control::{
-    Call, CircuitBreakerConfig, CircuitState, Credits, FixedWindow, HealthCheck, LeakyBucket,
-    Limiter, Overload, Pool, Seen, SheddingPolicy, TandemQueue, TokenBucket, bucket,
+    Call, CircuitBreakerConfig, CircuitState, FixedWindow, HealthCheck, LeakyBucket, Limiter,
+    TokenBucket, bucket,
 };
-use pillars_core::sim::{Distribution, Rng, Trials};
-use pillars_work::Queue;
+use pillars_core::sim::{Rng, Trials};
 
 fn near(a: f64, b: f64, relative: f64) -> bool {
     (a - b).abs() <= relative * b.abs()
@@ -218,160 +217,6 @@ fn no_trace_breaks_the_envelope() {
 }
 
 #[test]
-#[ignore = "takes seconds"]
-fn shedding_saves_the_goodput() {
-    let trials = Trials::new(20, 40_000).seed(9);
-    let policies = [
-        SheddingPolicy::none(),
-        SheddingPolicy::capacity(4),
-        SheddingPolicy::capacity(15),
-        SheddingPolicy::deadline(3.0),
-    ];
-    for load in [0.6, 0.95, 1.0, 1.4, 3.0] {
-        let overload = Overload::new(load, 1.0, 8.0);
-        for shed in policies.iter().chain(&[SheddingPolicy::deadline(12.0)]) {
-            // Without shedding there is no steady state at 1.
-            if shed.name() == "no shedding" && (0.9..1.2).contains(&load) {
-                continue;
-            }
-            let theory = overload.goodput(shed).unwrap();
-            let found = overload.simulate(shed, trials);
-            let gap = (found.goodput.mean - theory).abs();
-            assert!(
-                found.goodput.error_near_zero(0.005, theory) < 2.0 || gap < 0.01,
-                "{shed:?} at {load}: {} and {theory}",
-                found.goodput
-            );
-        }
-        // The deadline's throughput is that of a queue with patience.
-        let patient = Queue::mm1(load, 1.0).patience(Distribution::deterministic(3.0));
-        let theory = load * (1.0 - patient.theory().unwrap().abandoned);
-        let found = overload.simulate(&SheddingPolicy::deadline(3.0), trials).throughput;
-        assert!(found.precise_error(theory) < 2.5, "{load}: {found} and {theory}");
-    }
-    // A thousand services a second and a deadline of one, where e^(-μ d) is nothing as a float; the
-    // same formulae with 900 digits.
-    for (load, shed, theory) in [
-        (1500.0, SheddingPolicy::capacity(1000), 529.285_451_635),
-        (1500.0, SheddingPolicy::capacity(1500), 0.0),
-        (1000.0, SheddingPolicy::deadline(0.9), 998.891_352_55),
-        (1500.0, SheddingPolicy::deadline(1.0), 2000.0 / 3.0),
-    ] {
-        let found = Overload::new(load, 1000.0, 1.0).goodput(&shed).unwrap();
-        assert!((found - theory).abs() < 1e-6, "{shed:?} at {load}: {found} and {theory}");
-    }
-    // In overload: nothing without, nearly all that is possible with.
-    let overload = Overload::new(1.5, 1.0, 8.0);
-    let goodput = |shed: &SheddingPolicy| overload.simulate(shed, trials).goodput.mean;
-    assert!(goodput(&SheddingPolicy::none()) < 0.02);
-    for shed in [
-        SheddingPolicy::capacity(4),
-        SheddingPolicy::deadline(3.0),
-        SheddingPolicy::probability(1, 8),
-        SheddingPolicy::controlled_delay(2.0, 6.0),
-        SheddingPolicy::deadline(4.0).newest_first(),
-    ] {
-        assert!(goodput(&shed) > 0.85, "{shed:?}: {}", goodput(&shed));
-    }
-    assert!(goodput(&SheddingPolicy::newest()) > 0.6, "{}", goodput(&SheddingPolicy::newest()));
-    // CoDel drops more and more often, until the line is short; better than nothing.
-    assert!(
-        goodput(&SheddingPolicy::codel(1.0, 8.0)) > 0.3,
-        "{}",
-        goodput(&SheddingPolicy::codel(1.0, 8.0))
-    );
-    // Healthy, hardly anything is dropped by any.
-    let healthy = Overload::new(0.3, 1.0, 8.0);
-    for shed in [
-        SheddingPolicy::capacity(8),
-        SheddingPolicy::deadline(6.0),
-        SheddingPolicy::codel(2.0, 20.0),
-        SheddingPolicy::none(),
-    ] {
-        let found = healthy.simulate(&shed, trials);
-        assert!(found.dropped.mean < 0.005 && found.goodput.mean > 0.29, "{shed:?}: {found:?}");
-    }
-    // Controlled delay once more, by a count of those who wait.
-    let counting = SheddingPolicy::custom("counting", || {
-        let (mut waiting, mut empty) = (0, 0.0);
-        move |seen: Seen| {
-            waiting -= i32::from(seen.waited.is_some());
-            if waiting == 0 {
-                empty = seen.now;
-            }
-            waiting += i32::from(seen.waited.is_none());
-            let longest = if seen.now - empty > 6.0 { 2.0 } else { 6.0 };
-            seen.waited.is_some_and(|waited| waited > longest)
-        }
-    });
-    let ours = healthy.simulate(&SheddingPolicy::controlled_delay(2.0, 6.0), trials);
-    assert_eq!(ours, healthy.simulate(&counting, trials));
-    // One's own, and the table of loads.
-    let mine = SheddingPolicy::custom("mine", || {
-        |seen: Seen| seen.waited.is_none() && seen.number_in_system() >= 4
-    });
-    let loads = [0.5, 1.5];
-    let table = overload.across(&loads, &mine, trials);
-    assert_eq!(
-        table.column("goodput"),
-        overload.across(&loads, &SheddingPolicy::capacity(4), trials).column("goodput")
-    );
-}
-
-#[test]
-fn back_pressure_moves_the_line_and_keeps_the_throughput() {
-    let trials = Trials::new(20, 20_000).seed(13);
-    // Hunt (1956): 2 saturated stages without buffers carry 2/3, 3 carry 22/39.
-    for (rates, carried) in [(vec![1.0; 2], 2.0 / 3.0), (vec![1.0; 3], 22.0 / 39.0)] {
-        let found = TandemQueue::saturated(&rates).simulate(trials).throughput;
-        assert!(found.precise_error(carried) < 2.0, "{rates:?}: {found} and {carried}");
-    }
-    for (first, second, room) in [(1.0, 1.0, 3), (1.5, 1.0, 2), (0.7, 1.0, 5)] {
-        let chain = TandemQueue::saturated(&[first, second]).capacity(room);
-        let found = chain.simulate(trials).throughput;
-        let theory = chain.throughput().unwrap();
-        assert!(found.precise_error(theory) < 2.0, "{first}, {second}, {room}: {found}, {theory}");
-    }
-    // Without bounds each stage is M/M/1.
-    let open = TandemQueue::new(0.6, &[1.0, 0.8, 1.2]);
-    let found = open.simulate(trials);
-    for (measured, theory) in
-        found.number_in_system()[1..].iter().zip(open.number_in_system().unwrap())
-    {
-        assert!(measured.precise_error(theory) < 2.0, "{measured} and {theory}");
-    }
-    assert!(found.throughput.precise_error(0.6) < 2.0 && found.number_in_system()[0].mean == 0.0);
-    // Too much: with back-pressure the line stands at the source and nothing is lost; without,
-    // work of the first stages is done in vain.
-    let overload = TandemQueue::new(2.0, &[3.0, 1.0]);
-    let pressed = overload.clone().capacity(4).simulate(trials);
-    let dropped = overload.clone().capacity(4).dropping().simulate(trials);
-    let free = overload.simulate(trials);
-    assert!(pressed.wasted.mean == 0.0 && pressed.number_in_system()[2].mean < 5.0);
-    assert!(pressed.number_in_system()[0].mean > 100.0 && free.number_in_system()[2].mean > 100.0);
-    assert!(dropped.wasted.mean > 0.8 && near(dropped.throughput.mean, 1.0, 0.05), "{dropped:?}");
-    assert!(near(pressed.throughput.mean, 1.0, 0.05), "{pressed:?}");
-    assert_eq!(pressed.columns().column("standing").len(), 3);
-    // Credits: the law of the bandwidth and the delay, exactly.
-    for (credits, round_trip) in [(1, 0.0), (1, 4.0), (3, 4.0), (10, 4.0), (40, 4.0)] {
-        let loop_ = Credits::new(credits, 1.0, round_trip);
-        let (through, number) = loop_.theory();
-        let found = loop_.simulate(trials);
-        assert!(
-            found.throughput.precise_error(through) < 2.0
-                || near(found.throughput.mean, through, 0.003),
-            "{credits}: {found:?} and {through}"
-        );
-        assert!(
-            found.number_in_system().precise_error(number) < 2.0
-                || near(found.number_in_system().mean, number, 0.003),
-            "{credits}: {found:?} and {number}"
-        );
-    }
-    assert!(near(Credits::new(1, 1.0, 4.0).theory().0, 0.2, 1e-12));
-}
-
-#[test]
 fn checks_flap_and_find_as_their_chains_say() {
     let trials = Trials::new(20, 50_000).seed(17);
     for (check, p) in [
@@ -411,30 +256,6 @@ fn checks_flap_and_find_as_their_chains_say() {
 }
 
 #[test]
-fn pools_are_exact_and_fail_open() {
-    let trials = Trials::new(20, 5000).seed(19);
-    let base = Pool::new(10).broken(0.1).false_alarms(0.05).misses(0.2).load(0.7);
-    for pool in [
-        base,
-        base.fail_open(0.5),
-        base.shared_cause(0.05),
-        base.shared_cause(0.05).fail_open(0.5),
-        base.broken(0.6).fail_open(0.7),
-    ] {
-        let (exact, found) = (pool.availability(), pool.simulate(trials));
-        assert!(found.precise_error(exact) < 2.0, "{pool:?}: {found} and {exact}");
-    }
-    // All look bad for a reason that is not theirs: nothing is served, or all is.
-    let all_bad = Pool::new(5).shared_cause(1.0);
-    assert_eq!((all_bad.availability(), all_bad.fail_open(0.5).availability()), (0.0, 1.0));
-    // Of 25 servers less than 28 % are 6 at most, as less than 27 %.
-    let below = |share| Pool::new(25).false_alarms(0.7).load(0.7).fail_open(share).availability();
-    assert_eq!(below(0.28), below(0.27));
-    // The control: without faults it makes no difference.
-    assert_eq!(Pool::new(5).availability(), Pool::new(5).fail_open(0.5).availability());
-}
-
-#[test]
 fn any_number_of_threads_gives_the_same_bytes() {
     let all = || -> Vec<String> {
         let trials = Trials::new(6, 500).seed(41);
@@ -443,14 +264,7 @@ fn any_number_of_threads_gives_the_same_bytes() {
             format!("{:?}", breaker.measured_run_length(5.0, 0.2, Trials::new(6, 20))),
             format!("{:?}", breaker.outage(5.0, 1.0, 50.0, 6, 1)),
             format!("{:?}", bucket::simulate(&TokenBucket::new(1.0, 3), 1.0, 1.0, trials)),
-            format!(
-                "{:?}",
-                Overload::new(2.0, 1.0, 5.0).simulate(&SheddingPolicy::capacity(3), trials)
-            ),
-            format!("{:?}", TandemQueue::new(0.5, &[1.0, 1.0]).capacity(2).simulate(trials)),
-            format!("{:?}", Credits::new(3, 1.0, 2.0).simulate(trials)),
             format!("{:?}", HealthCheck::new(1.0, 2, 2).simulate(0.3, trials)),
-            format!("{:?}", Pool::new(4).broken(0.3).simulate(trials)),
         ]
     };
     let with = |threads| {

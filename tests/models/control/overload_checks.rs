@@ -1,9 +1,9 @@
-//! Breakers, buckets, shedding, back-pressure, health checks: what they say about bad arguments.
+//! Breakers, buckets, shedding, health checks: what they say about bad arguments.
 
 use crate::said::each_says;
 use pillars_control::{
-    Call, CircuitBreakerConfig, Credits, FixedWindow, HealthCheck, LeakyBucket, Overload, Pool,
-    SheddingPolicy, TandemQueue, TokenBucket, bucket,
+    Call, CircuitBreakerConfig, FixedWindow, HealthCheck, LeakyBucket, SheddingPolicy, TokenBucket,
+    bucket,
 };
 use pillars_core::sim::Trials;
 
@@ -49,28 +49,11 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         (Box::new(|| _ = bucket::excess(&[], 1.0)), "the trace is empty"),
         (Box::new(|| _ = bucket::excess(&[1.0, 0.5], 1.0)), "in ascending order"),
         (Box::new(|| _ = bucket::excess(&[f64::NAN], 1.0)), "must be numbers in ascending order"),
-        (Box::new(|| _ = Overload::new(1.0, 1.0, f64::NAN)), "the deadline must be a positive"),
         (Box::new(|| _ = SheddingPolicy::probability(5, 5)), "`to` must be above `from`"),
         (Box::new(|| _ = SheddingPolicy::codel(0.0, 1.0)), "the target must be a positive number"),
-        (
-            Box::new(|| {
-                let trials = Trials::new(2, 10);
-                Overload::new(1.0, 1.0, 1.0).across(&[], &SheddingPolicy::none(), trials);
-            }),
-            "there are no loads",
-        ),
-        (Box::new(|| _ = TandemQueue::new(1.0, &[])), "there must be at least 1 stage"),
-        (
-            Box::new(|| _ = TandemQueue::saturated(&[1.0, -2.0])),
-            "each stage must be a positive number",
-        ),
-        (Box::new(|| _ = TandemQueue::saturated(&[1.0]).capacity(0)), "places in each stage"),
-        (Box::new(|| _ = Credits::new(0, 1.0, 1.0)), "the number of credits"),
         (Box::new(|| _ = HealthCheck::new(0.0, 1, 1)), "the period must be a positive number"),
         (Box::new(|| _ = HealthCheck::new(1.0, 0, 1)), "failures in a row must be at least 1"),
         (Box::new(|| _ = HealthCheck::of_last(1.0, 6, 1, 5)), "must be from 1 to `of`"),
-        (Box::new(|| _ = Pool::new(0)), "from 1 to 200 servers"),
-        (Box::new(|| _ = Pool::new(3).broken(-0.1)), "must be between 0 and 1"),
     ];
     each_says(cases);
 }

@@ -1,17 +1,10 @@
-//! Scheduling against bounds, exact optima, and queues of which much is known.
+//! Scheduling against queues of which much is known.
 
 use crate::precision::Precision as _;
 use crate::said::each_says;
-use pillars_control::operations::{
-    Cluster, ClusterLimits, Packing, PlacementPolicy, Resources, TaskClass, Waiting, churn,
-};
-use pillars_core::sim::{Distribution, Rng, Trials};
+use pillars_control::operations::{Cluster, PlacementPolicy, Resources, TaskClass, Waiting};
+use pillars_core::sim::{Distribution, Trials};
 use pillars_work::erlang_c;
-
-fn one(sizes: &[f64]) -> Packing {
-    let tasks: Vec<Resources> = sizes.iter().map(|size| Resources::new(*size, 0.0)).collect();
-    Packing::new(&tasks, Resources::new(1.0, 0.0))
-}
 
 fn fits() -> [PlacementPolicy; 5] {
     [
@@ -21,89 +14,6 @@ fn fits() -> [PlacementPolicy; 5] {
         PlacementPolicy::balanced(),
         PlacementPolicy::aligned(),
     ]
-}
-
-/// The instance with which Johnson (1973) shows that 11/9 cannot be bettered: 9 machines suffice,
-/// and first fit decreasing takes 11.
-#[test]
-fn first_fit_decreasing_meets_its_bound() {
-    let e = 0.01;
-    let parts = [(6, 0.5 + e), (6, 0.25 + 2.0 * e), (6, 0.25 + e), (12, 0.25 - 2.0 * e)];
-    let sizes: Vec<f64> = parts.iter().flat_map(|(count, size)| vec![*size; *count]).collect();
-    let packing = one(&sizes);
-    assert_eq!(packing.decreasing(&PlacementPolicy::first()).count(), 11);
-    assert_eq!((packing.optimum(), packing.volume_bound()), (Some(9), 9));
-    assert_eq!([1, 2, 3, 9, 18].map(Packing::ffd_bound), [1, 3, 4, 11, 22]);
-}
-
-#[test]
-fn no_packing_beats_the_optimum_nor_its_bounds() {
-    let mut random = Rng::new(5, 0, "sizes");
-    let mut above = 0;
-    for case in 0..300 {
-        let count = 4 + random.below(11);
-        let sizes: Vec<f64> = (0..count).map(|_| 0.05 + 0.75 * random.uniform()).collect();
-        let packing = one(&sizes);
-        let best = packing.optimum().unwrap();
-        assert!(packing.volume_bound() <= best, "{case}: {sizes:?}");
-        let ffd = packing.decreasing(&PlacementPolicy::first()).count();
-        assert!(best <= ffd && ffd <= Packing::ffd_bound(best), "{case}: {ffd} of {best}");
-        // First fit in any order: 1.7 of the optimum (Dósa and Sgall, 2013).
-        let ff = packing.packed(&PlacementPolicy::first()).count();
-        assert!(best <= ff && ff as f64 <= 1.7 * best as f64, "{case}: {ff} of {best}");
-        above += usize::from(ff > best);
-        // Second method: the best of all ways to share the tasks out.
-        if count <= 7 {
-            assert_eq!(best, by_force(&sizes), "{case}: {sizes:?}");
-        }
-    }
-    assert!(above > 20, "{above}");
-}
-
-/// The fewest sets of at most 1, by dynamic programming over subsets.
-fn by_force(sizes: &[f64]) -> usize {
-    let fits: Vec<bool> = (0..1usize << sizes.len())
-        .map(|set| {
-            let part = sizes.iter().enumerate().filter(|(at, _)| set >> at & 1 == 1);
-            part.map(|(_, size)| size).sum::<f64>() <= 1.0 + 1e-9
-        })
-        .collect();
-    let mut best = vec![usize::MAX; fits.len()];
-    best[0] = 0;
-    for set in 1..fits.len() {
-        let mut part = set;
-        while part > 0 {
-            if fits[part] && best[set ^ part] < usize::MAX {
-                best[set] = best[set].min(best[set ^ part] + 1);
-            }
-            part = (part - 1) & set;
-        }
-    }
-    best[fits.len() - 1]
-}
-
-#[test]
-fn every_packing_places_each_task_once_and_within_capacity() {
-    let mut random = Rng::new(9, 0, "demands");
-    for _ in 0..50 {
-        let tasks: Vec<Resources> = (0..40)
-            .map(|_| Resources::new(0.5 + 7.0 * random.uniform(), 1.0 + 20.0 * random.uniform()))
-            .collect();
-        let capacity = Resources::new(16.0, 64.0);
-        let packing = Packing::new(&tasks, capacity);
-        for fit in fits() {
-            for packed in [packing.packed(&fit), packing.decreasing(&fit)] {
-                let mut all: Vec<usize> = packed.nodes.concat();
-                all.sort_unstable();
-                assert_eq!(all, (0..40).collect::<Vec<_>>(), "{fit:?}");
-                assert!(packed.count() >= packing.volume_bound());
-                for node in &packed.nodes {
-                    let sum = node.iter().fold(Resources::default(), |sum, at| sum + tasks[*at]);
-                    assert!(sum.fits(&capacity), "{fit:?}: {sum:?}");
-                }
-            }
-        }
-    }
 }
 
 /// One class of tasks is Erlang's loss system, or M/M/c if tasks wait, whoever places them.
@@ -232,15 +142,6 @@ fn spreading_fragments_and_packing_does_not() {
 }
 
 #[test]
-fn published_numbers_of_borg_and_kubernetes() {
-    let week = 7.0 * 86_400.0;
-    assert_eq!(churn(2e9, week, 1.0).round(), 3307.0);
-    let limits = ClusterLimits::KUBERNETES;
-    assert_eq!((limits.clusters(churn(2e9, week, 60.0)), limits.pods_at_the_limit()), (1, 30.0));
-    assert_eq!(limits.clusters(churn(2e9, week, 3600.0)), 40);
-}
-
-#[test]
 fn any_number_of_threads_gives_the_same_bytes() {
     let all = || {
         let class = |name: &str, cpu| {
@@ -267,11 +168,6 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
     let cases: Vec<Case> = vec![
         (Box::new(|| _ = Resources::new(f64::NAN, 1.0)), "at least 0, but it is NaN"),
         (Box::new(|| _ = Resources::new(0.0, 0.0)), "but both are 0"),
-        (Box::new(move || _ = Packing::new(&[], room())), "at least 1 task to pack"),
-        (
-            Box::new(move || _ = Packing::new(&[Resources::new(2.0, 0.0)], room())),
-            "must fit on an empty machine of 1 cores and a memory of 1, but one asks for 2",
-        ),
         (Box::new(move || drop(Cluster::new(0, room()))), "machines must be at least 1"),
         (
             Box::new(move || {
@@ -298,7 +194,6 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
             Box::new(move || _ = TaskClass::new("task", 0.0, life(), room())),
             "the rate of tasks must be a positive number",
         ),
-        (Box::new(|| _ = churn(1.0, 0.0, 1.0)), "the period must be a positive number"),
     ];
     each_says(cases);
 }

@@ -1,9 +1,9 @@
-//! Learners against exact regrets, proven bounds, published indices, and a change.
+//! Learners against exact regrets, proven bounds, and a change.
 
 use crate::precision::Precision as _;
 use crate::said::each_says;
 use pillars_core::sim::{Distribution, Trials};
-use pillars_intelligence::{Bandit, BanditPolicy, Crowded, bayes_optimum, gittins_index};
+use pillars_intelligence::{Bandit, BanditPolicy, Crowded};
 
 fn learners() -> Vec<BanditPolicy> {
     vec![
@@ -32,37 +32,6 @@ fn simulated_regrets_are_the_exact_ones() {
     }
     let even = Bandit::new(&[0.5, 0.9]).exact_regret(&BanditPolicy::uniform(), 10).unwrap();
     assert!((even - 2.0).abs() < 1e-12);
-}
-
-/// What is published: Gittins' table as printed in Christian and Griffiths, Algorithms to Live By
-/// (2016), chapter 2.
-#[test]
-fn gittins_indices_are_those_of_the_table() {
-    for (answered, failed, discount, told) in [
-        (0, 0, 0.9, 0.7029),
-        (1, 1, 0.9, 0.6346),
-        (2, 2, 0.9, 0.6010),
-        (9, 1, 0.9, 0.8695),
-        (0, 0, 0.99, 0.8699),
-    ] {
-        let index = gittins_index(answered, failed, discount);
-        assert!((index - told).abs() < 6e-5, "{answered}, {failed}: {index} and {told}");
-    }
-    assert!(gittins_index(0, 1, 0.99) > 0.5);
-    // Who does not care for tomorrow takes the mean.
-    assert!((gittins_index(3, 1, 0.0) - 4.0 / 6.0).abs() < 1e-6);
-}
-
-#[test]
-fn nobody_beats_perfect_play() {
-    for requests in [1, 2, 10, 60] {
-        let best = bayes_optimum(requests);
-        for learner in learners() {
-            let answers = learner.answers(requests).unwrap();
-            println!("{requests}: {learner} {answers:.4} of {best:.4}");
-            assert!(answers <= best + 1e-9 && answers >= requests as f64 / 2.0 - 1e-9);
-        }
-    }
 }
 
 /// Lai and Robbins' bound is a slope: that of a good learner comes near it, and nobody's falls below.
@@ -243,8 +212,6 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
             Box::new(move || _ = two().exact_regret(&BanditPolicy::ucb1(), 1000)),
             "for 1 to 100 requests, but there are 1000; use Bandit::simulate for more",
         ),
-        (Box::new(|| _ = bayes_optimum(0)), "bayes_optimum: the exact result"),
-        (Box::new(|| _ = gittins_index(0, 0, 1.0)), "the discount must be from 0 to 0.995"),
         (
             Box::new(|| _ = BanditPolicy::epsilon_greedy(2.0)),
             "chance to take any must be between 0 and 1",

@@ -2,7 +2,7 @@
 
 use crate::precision::Precision as _;
 use crate::said::each_says;
-use pillars_intelligence::{AverageRunLength, ControlChart, Trace, Watch};
+use pillars_intelligence::{AverageRunLength, ControlChart};
 
 fn near(a: f64, b: f64, relative: f64) -> bool {
     (a - b).abs() <= relative * b.abs()
@@ -171,49 +171,6 @@ fn windows_learn_what_is_usual_for_better_and_worse() {
     assert!(shift.mean.low() > 5.0 * ControlChart::cusum(0.5, 5.0).run_length(2.0).unwrap());
 }
 
-/// With days in the load, its raw values hide an incident at night; what is left of them when the
-/// season is out does not.
-#[test]
-fn seasons_must_be_taken_out_first() {
-    let trace = Trace::level(1000.0).day(96, 0.6).noise(0.03);
-    let watch = Watch::new(&trace, 96 * 7, 96 * 14).incidents(10, 1.3, 6);
-    let chart = ControlChart::shewhart(4.0);
-    let (raw, seasonal) = (watch.by(&chart, 20, 2), watch.clone().seasonal().by(&chart, 20, 2));
-    println!("raw {raw:?}\nseasonal {seasonal:?}");
-    assert!(seasonal.found.low() > 0.6 && raw.found.high() < 0.3);
-    // The control: no incident, nothing to find.
-    let quiet = watch.clone().seasonal().incidents(0, 1.3, 6).by(&chart, 20, 2);
-    assert_eq!(quiet.found.mean, 0.0);
-    println!("quiet {quiet:?}");
-    assert!(quiet.false_alarms.mean < 20.0, "{quiet:?}");
-    // A chart with a memory finds what is small and lasts.
-    let small = watch.seasonal().incidents(10, 1.08, 12);
-    let (memory, none) = (small.by(&ControlChart::cusum(0.5, 8.0), 20, 2), small.by(&chart, 20, 2));
-    println!("small: cusum {memory:?}\nshewhart {none:?}");
-    assert!(memory.found.low() > none.found.high());
-}
-
-/// A detector that cries at every other step does so in half of the quiet ones; and incidents are as
-/// many as there is room for, if nobody says how many.
-#[test]
-fn what_is_watched_is_counted_by_hand() {
-    let trace = Trace::level(1000.0).day(96, 0.6).noise(0.03);
-    let restless = ControlChart::custom("restless", || {
-        let mut cries = false;
-        move |_: f64| {
-            cries = !cries;
-            cries
-        }
-    });
-    let found = Watch::new(&trace, 288, 960).incidents(10, 1.3, 6).by(&restless, 4, 2);
-    assert_eq!((found.found.mean, found.false_alarms.mean), (1.0, 500.0));
-    for (steps, incidents) in [(10, 0), (11, 1), (54, 4), (55, 5), (960, 5)] {
-        let watch = Watch::new(&trace, 288, steps);
-        assert_eq!(watch.values(1, 0).1.len(), incidents);
-        assert!(watch.by(&restless, 2, 1).found.mean <= 1.0);
-    }
-}
-
 #[test]
 fn a_detector_of_ones_own_is_as_good_as_the_built_in() {
     let mine = ControlChart::custom("mine", || {
@@ -237,9 +194,7 @@ fn a_detector_of_ones_own_is_as_good_as_the_built_in() {
 fn any_number_of_threads_gives_the_same_bytes() {
     let all = || {
         let runs = AverageRunLength::of(&ControlChart::robust(20, 3.0)).shift(1.0).simulate(50, 1);
-        let trace = Trace::level(10.0).day(24, 0.5).noise(0.1);
-        let found = Watch::new(&trace, 240, 480).seasonal().by(&ControlChart::ewma(0.2, 3.0), 6, 1);
-        format!("{runs:?} {found:?}")
+        format!("{runs:?}")
     };
     let with = |threads| {
         rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap().install(all)
@@ -251,7 +206,6 @@ fn any_number_of_threads_gives_the_same_bytes() {
 fn what_makes_no_sense_is_told_in_a_sentence() {
     type Case = (Box<dyn Fn()>, &'static str);
     let nan = f64::NAN;
-    let trace = || Trace::level(10.0).day(24, 0.5);
     let cases: Vec<Case> = vec![
         (
             Box::new(|| _ = ControlChart::shewhart(0.0)),
@@ -290,14 +244,6 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         (
             Box::new(|| _ = AverageRunLength::of(&ControlChart::shewhart(3.0)).autocorrelated(1.0)),
             "from -0.99 to 0.99, but it is 1",
-        ),
-        (
-            Box::new(move || _ = Watch::new(&trace(), 24, 100)),
-            "steps to learn from must be at least 72",
-        ),
-        (
-            Box::new(move || _ = Watch::new(&trace(), 72, 100).incidents(10, 2.0, 5)),
-            "more than 10 steps, but 10 incidents share 100",
         ),
     ];
     each_says(cases);

@@ -1,4 +1,4 @@
-//! Intelligence: forecasts, learning and chaos.
+//! Intelligence: detection, learning and chaos.
 
 #[path = "../columns.rs"]
 mod columns;
@@ -11,6 +11,5 @@ mod bandits;
 mod chaos;
 mod concurrency;
 mod detection;
-mod foresight;
 mod healing;
 mod streaming;

@@ -10,7 +10,7 @@ mod said;
 use crate::columns::Named as _;
 use crate::precision::Precision as _;
 use crate::said::each_says;
-use pillars_models::control::{Hpa, Load, Reading};
+use pillars_models::control::{Load, Reading};
 use pillars_models::request::RequestPath;
 use pillars_models::state::placement::{Cache, Popularity};
 use pillars_models::tools::sim::{Estimate, Trials};
@@ -164,7 +164,7 @@ fn a_scaler_follows_the_load_and_one_that_does_nothing_is_none() {
     let fixed = path.clone().simulate(600.0, 2, 1);
     let idle = path.clone().scaled(|seen: Reading| seen.wanted, 60.0).simulate(600.0, 2, 1);
     assert_eq!(fixed, idle);
-    let scaled = path.scaled(Hpa::new(0.6), 60.0).warmup(900.0).simulate(3600.0, 4, 1);
+    let scaled = path.scaled(tracking(0.6), 60.0).warmup(900.0).simulate(3600.0, 4, 1);
     // 500 requests of 10 ms: 5 servers busy, 8.3 at a target of .6; it goes down late.
     assert!((8.0..13.0).contains(&scaled.servers.mean), "{}", scaled.servers);
     assert!(scaled.app_load.mean < 0.7, "{}", scaled.app_load);
@@ -224,7 +224,7 @@ fn the_watch_finds_who_is_slow() {
 #[test]
 fn any_number_of_threads_gives_the_same_bytes() {
     let all = || {
-        let path = constant(600.0, 10).scaled(Hpa::new(0.6), 30.0).watched(6.0);
+        let path = constant(600.0, 10).scaled(tracking(0.6), 30.0).watched(6.0);
         format!("{:?}", path.simulate(60.0, 4, 5))
     };
     let with = |threads| {
@@ -266,7 +266,7 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         ),
         (Box::new(move || _ = path().cache(Cache::lru(5), 0.0)), "must be positive, but it is 0"),
         (Box::new(move || _ = path().period(0.0)), "the period must be a positive number"),
-        (Box::new(move || _ = path().scaled(Hpa::new(0.5), -1.0)), "at least 0, but it is -1"),
+        (Box::new(move || _ = path().scaled(tracking(0.5), -1.0)), "at least 0, but it is -1"),
         (Box::new(move || _ = path().watched(0.0)), "the number of deviations must be a positive"),
         (Box::new(move || _ = path().slow(3, 2.0, 0.0, 1.0)), "slow servers must be from 1 to 2"),
         (Box::new(move || _ = path().slow(1, 2.0, 1.0, 1.0)), "it is from 1 s to 1 s"),
@@ -285,4 +285,9 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         ),
     ];
     each_says(cases);
+}
+
+/// Enough servers for this utilisation.
+fn tracking(target: f64) -> impl Fn(Reading) -> f64 + Clone + Send + Sync + 'static {
+    move |seen| seen.ready * seen.value / target
 }

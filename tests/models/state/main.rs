@@ -8,6 +8,7 @@ mod said;
 mod caches;
 mod dynamo;
 mod learned_caches;
+mod pbs_table;
 mod placement;
 mod quorum_checks;
 mod quorums;

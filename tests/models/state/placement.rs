@@ -4,7 +4,7 @@ use crate::precision::Precision as _;
 use crate::said::each_says;
 use pillars_core::sim::Trials;
 use pillars_state::placement::{
-    HotKeys, Placement, Popularity, Resharding, ring_deviation, ring_share_interval, stable_hash,
+    HotKeys, Placement, Popularity, Resharding, ring_deviation, stable_hash,
 };
 
 /// What is called, and what it is to say.
@@ -122,24 +122,6 @@ fn rings_are_as_uneven_as_theory_says() {
         assert!(
             spread.shares.iter().filter(|share| share.error_within(0.2, fair) < 2.0).count()
                 >= nodes * 4 / 5
-        );
-    }
-}
-
-/// The distribution of a node's share, and not its deviation alone.
-#[test]
-fn shares_of_a_ring_are_beta() {
-    for (nodes, points) in [(3, 1), (5, 4), (10, 50)] {
-        let (low, high) = ring_share_interval(nodes, points, 0.8);
-        let fair = 1.0 / nodes as f64;
-        let share = |seed| Placement::ring(nodes, points).seed(seed).shares()[0] / fair;
-        let shares: Vec<f64> = (0..2000).map(share).collect();
-        let below = shares.iter().filter(|share| **share < low).count();
-        let above = shares.iter().filter(|share| **share > high).count();
-        // A tenth on each side; four deviations of a count of 2000 are 54.
-        assert!(
-            below.abs_diff(200) < 54 && above.abs_diff(200) < 54,
-            "{nodes}, {points}: {below}, {above}"
         );
     }
 }
@@ -426,10 +408,6 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         (
             Box::new(|| _ = ring_deviation(0, 1)),
             "ring_deviation: there must be at least 1 node and 1 virtual node",
-        ),
-        (
-            Box::new(|| _ = ring_share_interval(3, 1, 1.0)),
-            "the confidence must be between 0 and 1, but it is 1",
         ),
         (
             Box::new(move || _ = HotKeys::new(zipf(), 0)),

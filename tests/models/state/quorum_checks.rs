@@ -3,10 +3,8 @@
 use crate::said::each_says;
 use pillars_core::sim::Trials;
 use pillars_state::quorum::{
-    Failures, Goal, Node, QuorumSearch, QuorumSystem, ReadFraction, Strategy, choose, majority,
-    votes,
+    Failures, Goal, Node, QuorumSystem, ReadFraction, Strategy, choose, majority, votes,
 };
-use std::time::Duration;
 
 /// Of k of n nodes, what survives f failures is k + f of n.
 #[test]
@@ -38,7 +36,7 @@ macro_rules! cases {
 #[test]
 #[ignore = "takes seconds"]
 fn what_makes_no_sense_is_said() {
-    let [a, b, c] = Node::named(["a", "b", "c"]);
+    let [a, b] = Node::named(["a", "b"]);
     let n = Node::numbered;
     let none = Vec::<Node>::new;
     let pair = move || QuorumSystem::reading(a * b);
@@ -90,10 +88,6 @@ fn what_makes_no_sense_is_said() {
         pair().weighted_strategy([(a * b, 1.0)], [(a, 2.0), (b, -1.0)]) => "each weight must be a number of at least 0, but that of b is -1",
         QuorumSystem::projective_plane(n(57), 7).availability(0.1) => "this system of 57 nodes is too large for an exact result; use QuorumSystem::simulate_availability",
         QuorumSystem::majority(n(31)).read_quorums() => "this system of 31 nodes is too large: it has more than a million quorums",
-        QuorumSearch::over([a, b, c]).resilience(2) => "no system of 3 nodes survives 2 failures, since reads and writes have to meet; ask for at most 1",
-        QuorumSearch::over(none()) => "QuorumSearch::over: a system needs at least 1 node",
-        QuorumSearch::over([a, b, a]) => "QuorumSearch::over: the node a is listed twice",
-        QuorumSearch::over([a]).limit(0) => "QuorumSearch::limit: the limit must be at least 1 system, but it is 0",
     }
 }
 
@@ -141,18 +135,4 @@ fn what_cannot_be_had_is_said() {
     }
     assert!(system.uniform_strategy(2).unwrap_err().to_string().contains("leaves no read quorum"));
     assert!(system.uniform_strategy(1).is_ok());
-
-    let search = QuorumSearch::over(nodes).resilience(1);
-    let said =
-        |search: &QuorumSearch| search.find(&Goal::load(0.5).latency_limit(0.5)).unwrap_err();
-    assert_eq!(
-        said(&search).to_string(),
-        "no system meets the goal: of all 74 systems, 20 are resilient enough, and none of those keeps \
-         to the limits; raise a limit, or ask for less resilience"
-    );
-    assert!(said(&search.clone().limit(3)).to_string().contains("of the first 3 systems, "));
-    let found = search.clone().limit(20).find(&Goal::load(0.5)).unwrap();
-    assert!(found.examined == 20 && !found.complete && found.solved <= 20);
-    let late = search.time_limit(Duration::ZERO).find(&Goal::load(0.5)).unwrap_err();
-    assert!(late.to_string().contains("of the first 0 systems"), "{late}");
 }

@@ -3,7 +3,7 @@
 use crate::precision::Precision as _;
 use pillars_core::sim::{Rng, Trials};
 use pillars_state::quorum::{
-    Failures, Goal, Node, QuorumError, QuorumSearch, QuorumSystem, Quorums, choose, majority, votes,
+    Failures, Goal, Node, QuorumError, QuorumSystem, Quorums, choose, majority, votes,
 };
 
 fn near(found: f64, expected: f64, within: f64) -> bool {
@@ -53,24 +53,6 @@ fn the_case_study_of_quoracle() {
         let fast = system.strategy(&Goal::latency(reads).load_limit(1.0 / 2000.0)).unwrap();
         assert!(near(fast.latency(reads), latency, 1e-6), "{system}: {}", fast.latency(reads));
         assert!(near(fast.capacity(reads), limited, 2e-4), "{system}: {}", fast.capacity(reads));
-    }
-}
-
-#[test]
-fn the_searches_of_quoracle() {
-    let (nodes, reads) = five();
-    let search = QuorumSearch::over(nodes).resilience(1);
-    let cases = [
-        (Goal::load(reads), 2.015_957_4e-4, 5005.1853),
-        (Goal::load(reads).f_resilient(1), 3.351_063_8e-4, 3012.0263),
-        (Goal::latency(reads).load_limit(1.0 / 2000.0), 1.476_596, 2000.0),
-    ];
-    for (goal, value, capacity) in cases {
-        let found = search.find(&goal).unwrap();
-        assert!(near(found.value / value, 1.0, 1e-6), "{found:?}");
-        assert!(near(found.strategy.capacity(reads), capacity, 1e-3), "{found:?}");
-        assert!(found.system.resilience() >= 1 && found.complete && found.examined == 885);
-        assert_eq!(found, search.find(&goal).unwrap());
     }
 }
 
@@ -130,9 +112,6 @@ fn the_tutorial_of_quoracle() {
     assert!(near(limited.capacity(0.5), 3856.2091, 1e-3) && near(limited.latency(0.5), 4.0, 1e-9));
     let limited = best(Goal::network(0.5).load_limit(1.0 / 2000.0).latency_limit(4.0));
     assert!(near(limited.network_load(0.5), 2.5, 1e-9) && limited.latency(0.5) < 4.0 + 1e-9);
-    let goal = Goal::load(0.75).latency_limit(4.0).network_limit(4.0).f_resilient(1);
-    let found = QuorumSearch::over([a, b, c, d, e]).resilience(1).find(&goal).unwrap();
-    assert!(near(found.value, 2.892_857e-4, 1e-10), "{found:?}");
 }
 
 /// Naor and Wool (1998) and the papers that they cite: loads when all operations are alike.

@@ -2,9 +2,10 @@
 //! and why. `cargo test --test models --
 //! --nocapture the_table` prints each time beside the exact one and what a scan finds.
 
+use crate::pbs_table::Published;
 use crate::precision::Precision as _;
 use pillars_core::sim::{Distribution, Estimate, Trials};
-use pillars_state::staleness::{Configuration, Pbs, Published, Wars};
+use pillars_state::staleness::{Configuration, Pbs, Wars};
 
 fn near(a: f64, b: f64, relative: f64) -> bool {
     (a - b).abs() <= relative * b.abs()

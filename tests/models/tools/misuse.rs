@@ -4,11 +4,11 @@ use crate::said::each_says;
 use pillars_models::tools::cluster::{CallOf, Outbox, Replica, Request, Scenario, Schedule};
 use pillars_models::tools::consistency::{RegisterCall, RegisterReply, RegisterSpec};
 use pillars_models::tools::fuzz::{Nemesis, fuzz, shrink, wrong};
-use pillars_models::tools::model_check::{Envelope, ModelChecker, Network, Protocol, Sends};
+use pillars_models::tools::model_check::{ModelChecker, Network};
 use pillars_models::tools::sim::Distribution;
 use pillars_models::truth::agreement::BenOr;
 use pillars_models::truth::byzantine::{ByzantineFault, OralMessages, Pbft};
-use pillars_models::truth::paxos::{MultiPaxos, Paxos, PaxosSpec};
+use pillars_models::truth::paxos::{MultiPaxos, Paxos};
 use pillars_models::truth::raft::{Raft, RaftSpec};
 
 /// What a reader's protocol may do wrong.
@@ -94,29 +94,6 @@ fn a_protocol_that_panics_is_hunted_down() {
     )]);
 }
 
-/// A protocol of the search's whose node has a choice for every number.
-struct Endless;
-
-impl Protocol for Endless {
-    type Node = ();
-    type Message = ();
-    type Seen = ();
-
-    fn nodes(&self) -> usize {
-        1
-    }
-
-    fn start(&self, _: usize, _: &mut Sends<()>) {}
-
-    fn receive(&self, _: usize, (): &(), _: &Envelope<()>, _: &mut Sends<()>) -> Option<()> {
-        None
-    }
-
-    fn act(&self, _: usize, (): &(), _: usize, _: &mut Sends<()>) -> Option<()> {
-        Some(())
-    }
-}
-
 fn slow(nodes: usize) -> Scenario {
     Scenario::nodes(nodes).latency(Distribution::deterministic(30.0))
 }
@@ -168,10 +145,6 @@ fn a_readers_protocol_comes_to_an_end() {
             "run 0 of the scenario does not fail",
         ),
         (
-            Box::new(|| drop(ModelChecker::of(&Network::of(Endless)).run())),
-            "more than 10000 choices",
-        ),
-        (
             Box::new(|| {
                 let schedule = Schedule::of(&Scenario::nodes(3), Raft::new, 0);
                 drop(schedule.without(3..1_000_000));
@@ -219,10 +192,7 @@ fn quorums_of_more_than_there_are_are_told() {
         ),
         (Box::new(|| drop(BenOr::new(4).crashes(2))), "of 4 processes at most 1 may crash"),
         (Box::new(|| drop(OralMessages::new(3, 2))), "from m + 2 = 4 to 10 generals"),
-        (Box::new(|| drop(PaxosSpec::new(6, 2, 2))), "from 1 to 5 acceptors"),
         (Box::new(|| _ = RaftSpec::new(3, 7, 2)), "from 1 to 6 terms"),
-        (Box::new(|| drop(PaxosSpec::new(5, 4, 4))), "at most 128 possible messages"),
-        (Box::new(|| drop(PaxosSpec::new(3, 2, 2).with_quorums_of(4))), "from 1 to 3 acceptors"),
     ];
     each_says(cases);
 }

@@ -1,13 +1,14 @@
 //! Shedding, the retry budget and group commit in a scenario agree with theory, and cure what they are meant to cure.
 
 use super::journal::journal;
+use super::single_server;
 use crate::precision::Precision as _;
 use crate::said::said;
 use pillars_core::arrivals::Arrivals;
 use pillars_core::backoff::Backoff;
 use pillars_core::sim::{Distribution, Estimate, Trials};
 use pillars_core::traffic::{Attempt, Fate, Traffic};
-use pillars_models::control::{Overload, Seen, SheddingPolicy};
+use pillars_models::control::{Seen, SheddingPolicy};
 use pillars_models::data;
 use pillars_models::state::protocols::Abd;
 use pillars_models::tools::actor::{Actor, Context, System};
@@ -53,9 +54,9 @@ fn mean_latency(run: &Traffic) -> f64 {
 
 #[test]
 fn each_policy_has_the_goodput_of_the_single_server() {
-    let model = Overload::new(1.3, 1.0, 10.0);
     let server = open(1, 1.3).reads(1.0).service(Distribution::exponential(1.0));
     let server = server.timeout(10.0).until(3000.0);
+    let goodput = |run: &Traffic| 1.3 * answered(run, 200.0..3000.0);
     let every_second = || {
         let mut count = 0;
         move |seen: Seen| {
@@ -73,14 +74,19 @@ fn each_policy_has_the_goodput_of_the_single_server() {
         SheddingPolicy::controlled_delay(1.0, 20.0),
         SheddingPolicy::custom("every second", every_second),
     ] {
-        let goodput = |run: &Traffic| 1.3 * answered(run, 200.0..3000.0);
         let found = measured(&journal(), &server.clone().shedding(policy.clone()), goodput);
-        let expected = model.simulate(&policy, Trials::new(8, 20_000)).goodput;
+        let runs = (0..8).map(|run| single_server::goodput(1.3, 10.0, &policy, run));
+        let expected = Estimate::of(&Vec::from_iter(runs));
         let margin = 2.0 * found.precise_half_width().hypot(expected.precise_half_width());
         assert!((found.mean - expected.mean).abs() < margin, "{policy:?}: {found}, {expected}");
-        if let Some(exact) = model.goodput(&policy) {
-            assert!(found.precise_error(exact) < 2.0, "{policy:?}: {found} is not {exact}");
-        }
+    }
+
+    // M/M/1/K, and M/M/1 with a constant patience (Barrer, 1957).
+    for (policy, exact) in
+        [(SheddingPolicy::capacity(3), 0.837_241), (SheddingPolicy::deadline(8.0), 0.949_980)]
+    {
+        let found = measured(&journal(), &server.clone().shedding(policy.clone()), goodput);
+        assert!(found.precise_error(exact) < 2.0, "{policy:?}: {found} is not {exact}");
     }
 }
 

@@ -4,16 +4,12 @@
 
 use pillars_tools::cluster::{Replica, Scenario, Schedule};
 use pillars_tools::fuzz::{Nemesis, fuzz, shrink, wrong};
+use pillars_tools::model_check::{Model, ModelChecker, Verdict};
 use pillars_truth::agreement::{BenOr, Voters, Voting};
 use pillars_truth::byzantine::{ByzantineFault, OralMessages, Pbft};
-use pillars_truth::commit::{AtomicCommit, TwoPhaseRegister, TwoPhaseSpec, is_consistent};
-use pillars_truth::explore::{
-    AbdServer, GlobalOf, Model, ModelChecker, Network, PaxosServer, RegisterServer, Registers,
-    SingleCopy, Verdict,
-};
-use pillars_truth::paxos::{MultiPaxos, Paxos, PaxosFlaw, PaxosSpec};
+use pillars_truth::paxos::{MultiPaxos, Paxos, PaxosFlaw};
 use pillars_truth::raft::{FaultSchedule, RaftFlaw, RaftSpec, RaftState};
-use std::collections::{BTreeSet, HashSet};
+use std::collections::HashSet;
 
 /// Caught within a thousand seeds, by what it is to break; repeated from its seed; shortened.
 fn caught<R: Replica>(
@@ -121,13 +117,6 @@ fn byzantine_faults() {
     assert_eq!(verdict.broken, Some((1, vec![(1, 0)])));
 }
 
-#[test]
-fn commitment() {
-    let cut = |_| Scenario::nodes(4).partition(&[&[0, 1], &[2, 3]], 200.0..400.0).loss(0.05);
-    let impatient = |node| TwoPhaseRegister::new(node).impatient(20.0);
-    caught("two-phase commit, impatient", cut, impatient, "atomic commitment");
-}
-
 /// Ben-Or's runs are known by their seed and number; which messages disagree soonest is known by
 /// trying all.
 #[test]
@@ -199,54 +188,6 @@ fn searched<M: Model>(
     assert!(drawn.messages.iter().all(|it| it.arrived.is_none_or(|at| it.sent < at)), "{name}");
 }
 
-/// The lengths are those that one finds by hand: a decision takes two promises and two votes, their
-/// requests and proposals; with the flaw another follows; what is forgotten takes a crash more.
-#[test]
-fn every_flaw_of_paxos_exhaustively() {
-    for (flaw, ballots, steps) in [
-        (PaxosFlaw::IgnoresAccepted, 2, 6 + 6),
-        (PaxosFlaw::ForgetsPromises, 2, 6 + 6 + 1),
-        (PaxosFlaw::ForgetsAccepted, 2, 6 + 6 + 1),
-        // One acceptor is enough.
-        (PaxosFlaw::CountsTwice, 2, 4 + 4),
-        // Of three ballots the first has one vote.
-        (PaxosFlaw::TakesAnyAccepted, 3, 5 + 6 + 6),
-    ] {
-        let sound = PaxosSpec::new(3, 2, ballots);
-        let spec = sound.clone().flaw(flaw);
-        let name = format!("Paxos, {flaw:?}");
-        searched(&name, &spec, "agreement", steps, |state| spec.chosen(state).len() > 1);
-        if ballots == 2 {
-            assert!(ModelChecker::of(&sound).run().holds(), "{name}");
-        }
-    }
-    let short = PaxosSpec::new(3, 2, 2).with_quorums_of(1);
-    searched("Paxos, 1 of 3", &short, "agreement", 8, |state| short.chosen(state).len() > 1);
-}
-
-/// The module MCPaxos of the TLA+ examples, by their manifest: 25 distinct states of 82, 9 levels,
-/// where acceptors that change places make no difference.
-#[test]
-fn paxos_has_its_published_number_of_states() {
-    const ORDERS: [[usize; 3]; 6] =
-        [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]];
-    let spec = PaxosSpec::new(3, 2, 1);
-    let found = ModelChecker::of(&spec).run();
-    assert!(found.holds() && found.depth == 9 - 1, "{found}");
-    let (mut seen, mut open) = (BTreeSet::new(), spec.initial());
-    let mut steps = 0;
-    while let Some(state) = open.pop() {
-        let same = ORDERS.map(|order| state.reordered(&spec, &order));
-        if same.into_iter().min().is_some_and(|first| seen.insert(first)) {
-            let mut next = vec![];
-            spec.steps(&state, &mut next);
-            steps += next.len();
-            open.extend(next.into_iter().map(|(_, to)| to));
-        }
-    }
-    assert_eq!((seen.len(), steps), (25, 82 - 1));
-}
-
 /// The lengths again by hand: to be elected takes a step to stand, one to lead, and one for each vote
 /// of another. An entry of an earlier term that is counted is the thesis's figure 3.7 with three
 /// nodes: of four elections the second and the fourth need a step more, to a term that is free.
@@ -270,34 +211,4 @@ fn every_flaw_of_raft_exhaustively() {
         let found = ModelChecker::of(&sound).sometimes("committed", |it| it.committed() > 0).run();
         assert!(found.holds(), "{name}: {found}");
     }
-}
-
-/// Paxos commit, whose states are many, is broken in tests/models/truth/commit.rs.
-#[test]
-fn every_broken_commitment_exhaustively() {
-    for (name, spec, steps) in [
-        ("two-phase commit, one short", TwoPhaseSpec::new(3).commits_one_short(), 7),
-        ("two-phase commit, aborts in doubt", TwoPhaseSpec::new(3).aborts_in_doubt(), 9),
-    ] {
-        searched(name, &spec, "consistent", steps, |state| !is_consistent(state.rms()));
-    }
-    let atomic = |state: &GlobalOf<AtomicCommit>| !AtomicCommit::is_atomic(state);
-    let cut = Network::of(AtomicCommit::three(2)).cut(&[2]);
-    searched("three-phase commit, cut", &cut, "atomic", 10, atomic);
-    let guesses = Network::of(AtomicCommit::two(2).guesses()).crashes(1);
-    searched("two-phase commit, guesses", &guesses, "atomic", 9, atomic);
-}
-
-#[test]
-fn every_broken_register_exhaustively() {
-    fn registers<S: RegisterServer>(name: &str, server: S, servers: usize, steps: usize) {
-        let network = Network::of(Registers::new(server, servers, 2));
-        let is_wrong = |state: &GlobalOf<Registers<S>>| !state.seen.is_linearizable();
-        searched(name, &network, "linearizable", steps, is_wrong);
-    }
-    registers("two single copies", SingleCopy, 2, 4);
-    registers("majorities, 1 of 2", AbdServer::new().with_quorums_of(1), 2, 4);
-    registers("Paxos register, 1 of 3", PaxosServer::new().with_quorums_of(1), 3, 9);
-    let hasty = PaxosServer::new().without_looking_back();
-    registers("Paxos register, does not look back", hasty, 3, 17);
 }

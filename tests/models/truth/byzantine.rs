@@ -1,5 +1,6 @@
 //! Faults that lie: oral messages, PBFT on three and on four nodes, and confirmations.
 
+use crate::availability;
 use crate::precision::Precision as _;
 use crate::said::each_says;
 use pillars_core::sim::{Distribution, Rng, replicate};
@@ -7,7 +8,7 @@ use pillars_tools::cluster::{Scenario, ScenarioResults};
 use pillars_tools::consistency::{ConsistencyChecker, KeyValueSpec};
 use pillars_truth::byzantine::{
     ByzantineFault, OralMessages, Pbft, confirmations_needed, double_spend, double_spend_poisson,
-    oral_messages, pbft_messages, simulate_double_spend,
+    pbft_messages, simulate_double_spend,
 };
 
 fn seeds() -> usize {
@@ -54,20 +55,6 @@ fn two_traitors_need_seven_generals_and_two_rounds() {
     assert!(!short.holds(), "{short:?}");
 }
 
-#[test]
-fn oral_messages_are_counted() {
-    for (generals, rounds, count) in [(3, 1, 4), (4, 1, 9), (7, 2, 156), (4, 0, 3), (10, 3, 3609)] {
-        assert_eq!(oral_messages(generals, rounds), count);
-        // If all are traitors every message is a lie.
-        let all: Vec<usize> = (0..generals).collect();
-        let lies = OralMessages::new(generals, rounds).traitors(&all).lies();
-        assert_eq!(u64::from(lies), count);
-    }
-    assert_eq!(oral_messages(34, 11), 178_033_893_431_045_025);
-    let too_many: (Box<dyn Fn()>, _) = (Box::new(|| _ = oral_messages(40, 13)), "more than 1.8e19");
-    each_says([too_many]);
-}
-
 fn calm(nodes: usize) -> Scenario {
     Scenario::nodes(nodes).latency(Distribution::deterministic(5.0)).think(100.0)
 }
@@ -106,8 +93,8 @@ fn four_nodes_bear_one_liar() {
             let name = format!("{behaviour:?} {traitor}");
             let survey = base.survey(|node| Pbft::new(node).traitor(traitor, behaviour), seeds());
             is_safe(&name, &survey);
-            let answered = survey.availability(&[0, 1, 2, 3]).mean;
-            println!("{name}: {answered} answered, {}", survey.latency(&[1, 2], 0.5));
+            let answered = availability::answered(&survey, &[0, 1, 2, 3]).mean;
+            println!("{name}: {answered} answered");
             assert!(answered > 0.98, "{name}: {answered}");
         }
     }
@@ -128,10 +115,10 @@ fn three_nodes_do_not() {
     let all = |node| Pbft::new(node).faults(1).traitor(2, ByzantineFault::Silent);
     let stuck = base.survey(all, 20);
     is_safe("stuck", &stuck);
-    assert_eq!(stuck.availability(&[0, 1, 2]).mean, 0.0);
+    assert_eq!(availability::answered(&stuck, &[0, 1, 2]).mean, 0.0);
     let two = |node: usize| Pbft::new(node).faults(1).quorum(2);
     let live = base.survey(|node| two(node).traitor(2, ByzantineFault::Silent), 20);
-    assert!(live.availability(&[0, 1]).mean > 0.98);
+    assert!(availability::answered(&live, &[0, 1]).mean > 0.98);
     let divided = base.survey(|node| two(node).traitor(0, ByzantineFault::Equivocates), 20);
     let (run, broken) = divided.broken().unwrap();
     println!("three nodes, quorums of two: run {run}, {broken:?}");
@@ -301,4 +288,13 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         (Box::new(|| _ = simulate_double_spend(0.48, 6, 10, 1)), "from 0 to 0.45"),
     ];
     each_says(cases);
+}
+
+#[test]
+fn oral_messages_are_counted() {
+    for (generals, rounds, count) in [(3, 1, 4), (4, 1, 9), (7, 2, 156), (4, 0, 3), (10, 3, 3609)] {
+        // If all are traitors every message is a lie.
+        let all: Vec<usize> = (0..generals).collect();
+        assert_eq!(OralMessages::new(generals, rounds).traitors(&all).lies(), count);
+    }
 }

@@ -1,13 +1,10 @@
-//! What time it is: clocks that are set by others, and commit wait, against closed forms and
+//! Uncertain clocks and commit wait, against closed forms and
 //! definitions.
 
 use crate::precision::Precision as _;
 use crate::said::each_says;
 use pillars_core::sim::{Estimate, Rng, Trials};
-use pillars_truth::time::{
-    ClockSync, CommitWait, Committed, TimeExchange, TimeSources, Uncertainty, filtered_error,
-    marzullo,
-};
+use pillars_truth::time::{CommitWait, Committed, Uncertainty, marzullo};
 
 /// How many runs there are: `RUNS=1000` for the whole.
 fn runs() -> usize {
@@ -23,50 +20,6 @@ fn near(what: &str, measured: Estimate, truth: f64) {
         (measured.mean - truth).abs() <= 3.0 * half_width.max(1e-9),
         "{what}: {measured}, and by the formula {truth}"
     );
-}
-
-#[test]
-fn an_exchange_by_hand() {
-    let exchange = TimeExchange { t0: 100.0, t1: 158.0, t2: 160.0, t3: 122.0 };
-    // 8 there and 12 back where the server is 50 ahead.
-    assert_eq!((exchange.offset(), exchange.round_trip()), (48.0, 20.0));
-    assert_eq!((exchange.error_bound(), exchange.error_bound_above(8.0)), (10.0, 2.0));
-}
-
-#[test]
-fn synchronisation_is_off_by_what_the_formulas_say() {
-    // Two ways, drift in ppm.
-    for (there, back, ppm) in [(5.0, 5.0, 0.0), (30.0, 10.0, 0.0), (5.0, 25.0, 20.0)] {
-        let sync = ClockSync::ways(there, back).clock(50.0, ppm);
-        let survey = sync.simulate(Trials::runs(runs()));
-        let what = format!("{there} there, {back} back, {ppm} ppm");
-        assert_eq!(sync.bias(), (there - back) / 2.0);
-        near(&what, survey.after, sync.bias());
-        near(&what, survey.before, sync.bias_before());
-        near(&what, survey.bound, (there + back + 4.0) / 2.0);
-        assert_eq!(survey.within_bound.mean, 1.0, "{what}");
-    }
-    // A mean of 2 ms: off by 2/2 ms with one exchange.
-    assert!((filtered_error(2.0, 1) - 1.0).abs() < 1e-12);
-    for samples in [1, 2, 4, 8, 16] {
-        let survey = ClockSync::ways(5.0, 5.0).samples(samples).simulate(Trials::runs(runs()));
-        near(&format!("{samples} samples"), survey.magnitude, filtered_error(2.0, samples));
-    }
-    // Many samples do not help against ways that differ.
-    let survey = ClockSync::ways(30.0, 10.0).samples(16).simulate(Trials::runs(runs()));
-    near("16 samples", survey.after, 10.0);
-    // Who learns the rate is hardly off before a poll either.
-    let drifting = ClockSync::ways(5.0, 5.0).clock(0.0, 50.0).polls(200);
-    assert!((drifting.bias_before() - 3.2).abs() < 1e-12);
-    let drifting_set = drifting.simulate(Trials::runs(runs()));
-    near("drifts", drifting_set.before, 3.2);
-    let learnt = drifting.learns_rate(0.3).simulate(Trials::runs(runs()));
-    assert!(learnt.before.mean.abs() < 0.05, "{}", learnt.before);
-    // That is the mean of both signs: what one sees at a time is more, and not less than after.
-    assert!(learnt.before_magnitude.low() > learnt.magnitude.high());
-    assert!((0.3..3.0).contains(&learnt.before_magnitude.mean), "{}", learnt.before_magnitude);
-    let set = drifting_set.before_magnitude;
-    assert!((set.mean - 3.2).abs() < 0.2, "{set}");
 }
 
 /// Against the definition: the hull of all ends that enough intervals have.
@@ -99,24 +52,6 @@ fn intersections_are_those_of_the_definition() {
     let found = marzullo(&[(10.0, 2.0), (12.0, 1.0), (14.5, 0.5)], 1).unwrap();
     assert_eq!((found.low, found.high, found.outvoted), (11.0, 12.0, vec![2]));
     assert_eq!(marzullo(&[(10.0, 2.0), (12.0, 1.0), (14.5, 0.5)], 0), None);
-}
-
-#[test]
-fn falsetickers_are_outvoted() {
-    for (servers, liars) in [(3, 1), (5, 2), (7, 3)] {
-        let survey =
-            TimeSources::servers(servers).falsetickers(liars, 500.0).simulate(Trials::runs(runs()));
-        assert_eq!((survey.holds.mean, survey.outvoted.mean), (1.0, 1.0), "{servers}");
-        assert!(survey.by_intersection.high() < 5.0);
-        near("the mean", survey.by_mean, 500.0 * liars as f64 / servers as f64);
-    }
-    // One that is off by less than the bounds pulls, and the true time is still within.
-    let sly = TimeSources::servers(4).falsetickers(1, 12.0).simulate(Trials::runs(runs()));
-    assert_eq!(sly.holds.mean, 1.0);
-    assert!(sly.outvoted.mean < 1.0);
-    // Nobody lies: all agree.
-    let honest = TimeSources::servers(4).simulate(Trials::runs(runs()));
-    assert_eq!((honest.holds.mean, honest.outvoted.mean), (1.0, 0.0));
 }
 
 /// The least agreement that is needed matters: who trusts the largest majority may be deceived.
@@ -251,27 +186,15 @@ fn the_uncertainty_is_a_curve() {
 fn a_run_is_a_function_of_its_seed() {
     let wait = CommitWait::nodes(3).saw_tooth(1.0, 7.0, 30_000.0);
     assert_eq!(wait.run(1), wait.run(1));
-    assert_eq!(
-        ClockSync::ways(1.0, 2.0).simulate(Trials::runs(5)),
-        ClockSync::ways(1.0, 2.0).simulate(Trials::runs(5))
-    );
 }
 
 #[test]
 fn what_makes_no_sense_is_told() {
     let case = |run: fn(), told| (Box::new(run) as Box<dyn Fn()>, told);
     each_says([
-        case(
-            || _ = ClockSync::ways(-1.0, 0.0),
-            "the time of a request must be a number of at least 0",
-        ),
-        case(|| _ = ClockSync::ways(1.0, 0.0).samples(0), "from 1 to 1000 exchanges a poll"),
-        case(|| _ = ClockSync::ways(1.0, 0.0).polls(1), "from 2 to 100000 polls"),
-        case(|| _ = ClockSync::ways(1.0, 0.0).clock(f64::NAN, 0.0), "ahead by a finite number"),
         case(|| _ = marzullo(&[], 0), "use at least 1 sources"),
         case(|| _ = marzullo(&[(0.0, 1.0), (0.0, 1.0)], 1), "but 1 of 2 are"),
         case(|| _ = marzullo(&[(0.0, -1.0)], 0), "source 0 is (0, -1)"),
-        case(|| _ = TimeSources::servers(4).falsetickers(2, 1.0), "fewer than half of the 4"),
         case(|| _ = CommitWait::nodes(1), "from 2 to 1000 nodes"),
         case(|| _ = CommitWait::nodes(2).uncertainty(-1.0), "must be a number of at least 0"),
         case(|| _ = CommitWait::nodes(2).saw_tooth(7.0, 1.0, 30.0), "but it grows from 7 to 1"),

@@ -6,6 +6,7 @@ mod precision;
 mod said;
 
 mod agreement;
+mod availability;
 mod broken;
 mod byzantine;
 mod clock_sync;

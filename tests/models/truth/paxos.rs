@@ -1,6 +1,7 @@
 //! Paxos: one decision and a log of them, healthy and under faults by chance; what is broken is
 //! caught on the seeds on which what is right holds.
 
+use crate::availability;
 use crate::precision::Precision as _;
 use crate::said::each_says;
 use pillars_core::sim::{Distribution, Estimate, Rng, replicate};
@@ -8,7 +9,7 @@ use pillars_tools::cluster::{Property, Replica, Scenario};
 use pillars_tools::consistency::{ConsistencyChecker, KeyValueCall};
 use pillars_truth::paxos::{
     Agreement, Command, Decides, MultiPaxos, Paxos, PaxosFlaw, ReplicatedLog, SlotAgreement,
-    SlotValidity, Validity, command_messages, decision_messages, duels, quorum_round_trip, tenures,
+    SlotValidity, Validity, command_messages, quorum_round_trip,
 };
 use std::collections::BTreeMap;
 
@@ -173,7 +174,7 @@ fn a_log_catches_up() {
     let away = Scenario::nodes(3).crash(2, 100.0..900.0).settling(300.0);
     let survey = away.survey(MultiPaxos::new, 40);
     assert_eq!((survey.converged().mean, survey.linearizable().mean), (1.0, 1.0));
-    assert!(survey.availability(&[0, 1]).mean > 0.999);
+    assert!(availability::answered(&survey, &[0, 1]).mean > 0.999);
 }
 
 /// A node that has lost its disk learns the log anew. What its clients ask then is not taken for
@@ -192,82 +193,6 @@ fn a_log_is_learnt_anew() {
 
 fn constant(nodes: usize) -> Scenario {
     Scenario::nodes(nodes).latency(Distribution::deterministic(5.0))
-}
-
-/// Two round trips, 4 (n - 1) messages, and n - 1 more until all know.
-#[test]
-fn a_decision_costs_two_round_trips() {
-    for nodes in [1, 3, 4, 5, 9] {
-        let alone = constant(nodes).clients(1);
-        let found = duels(&alone, Paxos::new, 5);
-        let wanted = decision_messages(nodes) as f64;
-        let time = if nodes == 1 { 0.0 } else { 20.0 };
-        assert!((found.time().mean - time).abs() < 1e-9, "{nodes}: {}", found.time());
-        assert_eq!((found.messages().mean, found.ballots().mean), (wanted, 1.0), "{nodes}");
-        let sent = alone.run(Paxos::new, 1).messages.0;
-        assert_eq!(sent as usize, decision_messages(nodes) + nodes - 1);
-    }
-    // By chance: the order statistic of sums of two exponentials, twice.
-    for (nodes, quorums) in [(3, (2, 2)), (5, (3, 3)), (5, (4, 2)), (7, (4, 4))] {
-        let alone = Scenario::nodes(nodes).clients(1);
-        let replica = |node| Paxos::new(node).quorums(quorums.0, quorums.1).patience(500.0);
-        let found = duels(&alone, replica, 2_000).time();
-        let mean = |quorum| quorum_round_trip(2.0, nodes - 1, quorum - 1);
-        let wanted = mean(quorums.0) + mean(quorums.1);
-        println!("{nodes} {quorums:?}: {found}, {wanted:.3}");
-        assert!(found.precise_error(wanted) < 2.0, "{nodes} {quorums:?}: {found} {wanted}");
-    }
-}
-
-/// Two who always outbid each other never decide; one who waits for a random time ends it.
-#[test]
-#[ignore = "takes seconds"]
-fn proposers_who_duel_need_back_off() {
-    for nodes in [3, 5] {
-        for length in [500.0, 5_000.0, 20_000.0] {
-            let duel = constant(nodes).clients(2).think(1.0).until(length);
-            let eager = |node| Paxos::new(node).without_back_off();
-            let found = duels(&duel, eager, 20);
-            assert_eq!(found.decided().mean, 0.0, "{nodes}, {length}");
-            let survey = duel.survey(eager, 20);
-            assert_eq!((survey.safe().mean, survey.linearizable().mean), (1.0, 1.0));
-            assert_eq!(survey.availability(&[0, 1]).mean, 0.0);
-        }
-        let duel = constant(nodes).clients(2).think(1.0);
-        let found = duels(&duel, |node| Paxos::new(node).back_off(40.0), 500);
-        println!(
-            "{nodes}: {} ballots, {} ms, {} messages",
-            found.ballots(),
-            found.time(),
-            found.messages()
-        );
-        assert_eq!(found.decided().mean, 1.0);
-        assert!(found.ballots().low() > 2.0 && found.ballots().mean < 6.0);
-        // Clocks that differ change nothing, also not what is measured.
-        let ahead = duel.clone().clock(1, 1_000.0, 0.0);
-        let ahead = duels(&ahead, |node| Paxos::new(node).back_off(40.0), 500);
-        assert!((ahead.time().mean - found.time().mean).abs() < 1e-6, "{}", ahead.time());
-        // A longer back-off costs fewer ballots.
-        let long = duels(&duel, |node| Paxos::new(node).back_off(200.0), 500);
-        assert!(long.ballots().high() < found.ballots().low());
-    }
-    // Messages that take random times end a duel too, and later.
-    let by_chance = Scenario::nodes(3).clients(2).think(1.0);
-    let eager = duels(&by_chance, |node| Paxos::new(node).without_back_off(), 500);
-    assert_eq!(eager.decided().mean, 1.0);
-}
-
-/// Losses cost ballots, not safety.
-#[test]
-fn losses_cost_ballots() {
-    let mut before = 0.9;
-    for loss in [0.0, 0.2, 0.4] {
-        let scenario = constant(5).clients(1).loss(loss).until(5_000.0);
-        let found = duels(&scenario, Paxos::new, 400);
-        println!("loss {loss}: {} ballots, {} messages", found.ballots(), found.messages());
-        assert!(found.ballots().mean > before, "{loss}: {}", found.ballots());
-        before = found.ballots().mean + found.ballots().half_width;
-    }
 }
 
 /// A command costs 3 (n - 1) messages at the leader and one more elsewhere; one round trip, and two
@@ -304,24 +229,6 @@ fn a_command_costs_a_round_trip() {
     }
 }
 
-/// A leader that dies is replaced after the shortest of n - 1 time-outs and a round trip.
-#[test]
-fn a_leader_is_replaced() {
-    for nodes in [3, 5] {
-        // The last heartbeat arrives when the leader goes down, and nobody asks anything.
-        let scenario = constant(nodes).clients(1).think(1e7).crash(0, 505.0..2_000.0);
-        let scenario = scenario.clock(1, 500.0, 0.0);
-        let found = tenures(&scenario, MultiPaxos::new, 1_000).next_after(505.0);
-        let wanted = 100.0 + 100.0 / nodes as f64 + 10.0;
-        println!("{nodes}: {found}, {wanted:.1}");
-        // Two whose time-outs end within a latency of each other may need a little longer.
-        assert!(
-            (found.mean - wanted).abs() < found.precise_half_width() + 1.5,
-            "{nodes}: {found} {wanted}"
-        );
-    }
-}
-
 /// With quorums of 4 and 2 a leader goes on when three of five are down, as a majority cannot; but
 /// no new one can be elected then.
 #[test]
@@ -332,14 +239,14 @@ fn flexible_quorums_trade_elections_for_commands() {
         .crash(2, 300.0..900.0)
         .crash(3, 300.0..900.0)
         .crash(4, 300.0..900.0);
-    let majority = down.survey(MultiPaxos::new, 20).availability(&[0]).mean;
+    let majority = availability::answered(&down.survey(MultiPaxos::new, 20), &[0]).mean;
     let flexible = down.survey(|node| MultiPaxos::new(node).quorums(4, 2), 20);
-    let flexible = flexible.availability(&[0]).mean;
+    let flexible = availability::answered(&flexible, &[0]).mean;
     assert!(majority < 0.2 && flexible > 0.98, "{majority} {flexible}");
     let headless = Scenario::nodes(5).timeout(40.0).crash(0, 300.0..900.0).crash(4, 300.0..900.0);
-    let majority = headless.survey(MultiPaxos::new, 20).availability(&[1, 2, 3]).mean;
+    let majority = availability::answered(&headless.survey(MultiPaxos::new, 20), &[1, 2, 3]).mean;
     let flexible = headless.survey(|node| MultiPaxos::new(node).quorums(4, 2), 20);
-    let flexible = flexible.availability(&[1, 2, 3]).mean;
+    let flexible = availability::answered(&flexible, &[1, 2, 3]).mean;
     assert!(majority > 0.5 && flexible < 0.2, "{majority} {flexible}");
 }
 
@@ -444,18 +351,6 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         (Box::new(|| drop(Paxos::new(0).back_off(f64::NAN))), "longest wait must be a number"),
         (Box::new(|| drop(MultiPaxos::new(0).quorums(1, 0))), "the sizes are 1 and 0"),
         (Box::new(|| drop(MultiPaxos::new(0).timing(1.0, -1.0))), "election timeout must be"),
-        (Box::new(|| drop(duels(&Scenario::nodes(3), Paxos::new, 1))), "at least 2 replications"),
-        (
-            Box::new(|| {
-                let duel = constant(3).clients(2).think(1.0);
-                _ = duels(&duel, |node| Paxos::new(node).without_back_off(), 5).time();
-            }),
-            "only 0 of 5 runs reached a decision",
-        ),
-        (
-            Box::new(|| _ = tenures(&Scenario::nodes(3), MultiPaxos::new, 2).next_after(900.0)),
-            "in only 0 of 2 runs",
-        ),
         // A proposer whose patience is shorter than a round trip would never end.
         (
             Box::new(|| {

@@ -1,13 +1,12 @@
 //! Raft on the simulated cluster: safe and linearizable whatever the network, the clocks and
-//! crashes do; wrong, and found to be, when something is left out; as fast to elect a leader as
-//! was published.
+//! crashes do; wrong, and found to be, when something is left out.
 
-use crate::precision::Precision as _;
+use crate::availability;
 use crate::said::each_says;
 use pillars_core::sim::Distribution;
 use pillars_tools::cluster::Scenario;
 use pillars_tools::fuzz::{Nemesis, fuzz, shrink, wrong};
-use pillars_truth::raft::{Elections, FaultSchedule, Leases, Raft};
+use pillars_truth::raft::{FaultSchedule, Raft};
 
 /// How many seeds there are: `SEEDS=10000` for the whole.
 fn seeds() -> u64 {
@@ -59,7 +58,11 @@ fn members_change_under_every_nemesis() {
     let survey = Scenario::nodes(5).survey(changing, 20);
     assert_eq!((survey.linearizable().mean, survey.safe().mean), (1.0, 1.0));
     // The elections after the changes take some of the time.
-    assert!(survey.availability(&[1, 2]).mean > 0.8, "{}", survey.availability(&[1, 2]));
+    assert!(
+        availability::answered(&survey, &[1, 2]).mean > 0.8,
+        "{}",
+        availability::answered(&survey, &[1, 2])
+    );
     // The last leader is alone, and tells nobody anything.
     let (_, drawn) = Scenario::nodes(5).trace(changing, 0);
     let after = |time| {
@@ -183,9 +186,14 @@ fn service() {
         let healthy = cut.healthy().survey(replica, 20);
         let all = [0, 1, 2, 3, 4];
         // Until the first leader is there, up to 300 ms and a split vote, requests may time out.
-        assert!(healthy.availability(&all).mean > 0.95, "{name}: {}", healthy.availability(&all));
+        assert!(
+            availability::answered(&healthy, &all).mean > 0.95,
+            "{name}: {}",
+            availability::answered(&healthy, &all)
+        );
         let survey = cut.survey(replica, 20);
-        let (few, most) = (survey.availability(&[0, 1]), survey.availability(&[2, 3, 4]));
+        let (few, most) =
+            (availability::answered(&survey, &[0, 1]), availability::answered(&survey, &[2, 3, 4]));
         assert!(few.mean < 0.4 && most.mean > 0.7, "{name}: {few}, {most}");
         assert_eq!((survey.lost().mean, survey.converged().mean), (0.0, 1.0), "{name}");
     }
@@ -279,126 +287,6 @@ fn reads_cost_what_they_should() {
     assert!((leased - 1.6).abs() < 1.5 && logged - leased > 6.0, "{leased} {logged}");
 }
 
-/// Published: section 9.2.
-#[test]
-fn split_votes_by_formula() {
-    let election = |nodes: usize, failed: usize, latency: f64| {
-        let elections = Elections::nodes(nodes).failed(failed).timeouts(100.0, 200.0);
-        elections.latency(Distribution::deterministic(latency))
-    };
-    for (nodes, failed, latency, published, within) in [
-        (5, 1, 1.0, 0.0006, 5e-5),
-        (5, 1, 10.0, 0.052, 5e-4),
-        (5, 1, 20.0, 0.181, 5e-4),
-        // Read from text: "about half", "about a 15% rate", "nearly 70%", "35%", "10%", "40%".
-        (5, 2, 20.0, 0.5, 0.03),
-        (9, 2, 20.0, 0.15, 0.01),
-        (9, 4, 20.0, 0.7, 0.035),
-        (9, 3, 20.0, 0.35, 0.01),
-        (7, 1, 20.0, 0.10, 0.01),
-        (9, 4, 10.0, 0.40, 0.015),
-    ] {
-        let elections = election(nodes, failed, latency);
-        let p = elections.split_vote_formula();
-        assert!((p - published).abs() < within, "{nodes}, {failed}, {latency}: {p}");
-        let split = elections.split_votes(20_000, 3);
-        assert!(
-            split.error_near_zero(0.005, p) < 2.0,
-            "{nodes}, {failed}, {latency}: {p}, {split}"
-        );
-        let (formula, mean) = (elections.mean_formula(), elections.mean(20_000, 4));
-        // By the formula all wait anew after a split vote from when its last candidate is heard;
-        // in truth each candidate has waited since it stood, a message's way less.
-        let ratio = mean.mean / formula;
-        assert!((0.995 - 1.3 * p * latency / 100.0..1.005).contains(&ratio), "{ratio} at {p}");
-        if p < 0.001 {
-            assert!(mean.precise_error(formula) < 2.0, "{formula}, {mean}");
-        }
-    }
-    // Nobody is ever elected: one is left of two; all stand at once, and messages take no time.
-    let at_once = Elections::nodes(5).timeouts(150.0, 150.0);
-    for elections in [Elections::nodes(2), at_once.latency(Distribution::deterministic(0.0))] {
-        let formulas = (elections.split_vote_formula(), elections.mean_formula());
-        assert_eq!(formulas, (1.0, f64::INFINITY));
-        assert_eq!(elections.times(5, 1), [10_000.0; 5]);
-    }
-}
-
-/// Published: section 9.4. Figure 9.8 was measured, on a cluster whose messages and disks are not
-/// known but by the sum of 15 ms; figure 9.9 was simulated. What does not come out is pinned too.
-#[test]
-fn published_elections() {
-    let sorted = |elections: &Elections, count: usize| {
-        let mut times = elections.times(count, 1);
-        times.sort_by(f64::total_cmp);
-        times
-    };
-    // "Consistently took longer than 10 seconds".
-    assert!(sorted(&Elections::local(150.0, 150.0), 100).iter().all(|time| *time == 10_000.0));
-    // "A median downtime of 287 ms".
-    let median = sorted(&Elections::local(150.0, 155.0), 1_000)[500];
-    assert!((median / 287.0 - 1.0).abs() < 0.06, "{median}");
-    // "Over 1000 trials the worst-case completion time was 513 ms".
-    let worst = sorted(&Elections::local(150.0, 200.0), 1_000)[999];
-    assert!((worst / 513.0 - 1.0).abs() < 0.1, "{worst}");
-    // "35 ms on average, the longest trial took 152 ms". The mean is not reached with a broadcast
-    // of 15 ms; with one of 10 it is.
-    let short = Elections::local(12.0, 24.0);
-    let worst = sorted(&short, 1_000)[999];
-    assert!((worst / 152.0 - 1.0).abs() < 0.1, "{worst}");
-    assert!((43.0..47.0).contains(&short.mean(1_000, 1).mean), "{}", short.mean(1_000, 1));
-    let quick = short.disk(Distribution::uniform(4.0, 6.0)).mean(1_000, 1);
-    assert!((31.0..36.0).contains(&quick.mean), "{quick}");
-    // "About 475 ms, and 99.9 % within 1.5 s"; with two failed "about 650 ms, and 3 s".
-    for (failed, mean, most) in [(1, 475.0, 1_500.0), (2, 650.0, 3_000.0)] {
-        let elections = Elections::wide_area(failed);
-        let ours = elections.mean(10_000, 1).mean;
-        assert!((0.95..1.0).contains(&(ours / mean)), "{failed}: {ours}");
-        let tail = elections.quantile(0.999, 10_000, 1);
-        assert!((0.85..1.0).contains(&(tail / most)), "{failed}: {tail}");
-    }
-}
-
-/// Elections alone and the whole protocol are two programs with one law.
-#[test]
-fn elections_of_the_whole_protocol_take_as_long() {
-    let cluster = Scenario::nodes(5).latency(Distribution::deterministic(10.0)).clients(1);
-    let cluster = cluster.think(1e6).timeout(1.0).until(1.0).settling(2_000.0);
-    let first = |run| {
-        let (_, drawn) = cluster.trace(Raft::new, run);
-        let led = drawn.events.iter().find(|event| event.label.starts_with("leader"));
-        led.unwrap().time
-    };
-    let times: Vec<f64> = (0..2_000).map(first).collect();
-    let whole = pillars_core::sim::Estimate::of(&times);
-    let alone = Elections::nodes(5).failed(0);
-    let alone = alone.latency(Distribution::deterministic(10.0)).mean(2_000, 1);
-    let within = whole.precise_half_width().hypot(alone.precise_half_width());
-    assert!((whole.mean - alone.mean).abs() < 1.5 * within, "{whole} {alone}");
-}
-
-/// No stale read as long as clocks keep within the bound; then more and more.
-#[test]
-fn leases_are_as_good_as_their_bound() {
-    let rows = Leases::bound(1.1).stale_reads(&[0.0, 0.04, 0.047, 0.15, 0.3], 60);
-    for row in &rows {
-        let is_kept = row.ratio <= 1.1;
-        assert_eq!(is_kept, row.exposed == 0.0, "{row:?}");
-        if is_kept {
-            assert_eq!((row.stale.mean, row.linearizable.mean), (0.0, 1.0), "{row:?}");
-        }
-    }
-    assert!(rows[3].stale.low() > 0.0 && rows[4].stale.mean > rows[3].stale.mean, "{rows:?}");
-    // Another seed, other runs; without one it is the first.
-    let seeded = |seed| Leases::bound(1.1).seed(seed).stale_reads(&[0.3], 60)[0].stale;
-    assert_eq!(seeded(1), rows[4].stale);
-    assert_ne!(seeded(2), rows[4].stale);
-    assert!(seeded(2).low() > 0.0);
-    // The same drift within a wider bound.
-    let wide = Leases::bound(1.9).stale_reads(&[0.15, 0.3], 60);
-    assert!(wide.iter().all(|row| row.stale.mean == 0.0), "{wide:?}");
-}
-
 /// A node that forgets its vote is exposed when it is the only bridge across a partition and crashes
 /// repeatedly. Correct Raft survives the same faults.
 #[test]
@@ -464,13 +352,6 @@ fn bad_input_is_told() {
             "node 3 cannot be a member",
         ),
         (Box::new(|| drop(Scenario::nodes(65).run(Raft::new, 0))), "at most 64 nodes"),
-        (Box::new(|| drop(Elections::nodes(5).failed(3))), "of 5 nodes at most 2 may fail"),
-        (Box::new(|| drop(Elections::nodes(4).failed(2))), "of 4 nodes at most 1 may fail"),
-        (
-            Box::new(|| drop(Elections::wide_area(1).timeouts(20.0, 40.0).times(10, 1))),
-            "timeout is 20 ms, but a message takes 35 ms",
-        ),
-        (Box::new(|| drop(Leases::bound(0.5).stale_reads(&[], 2))), "at least 1, but it is 0.5"),
         (Box::new(|| drop(Nemesis::new(0).run(1))), "from 1 to 1000 nodes"),
         (
             Box::new(|| drop(Nemesis::new(2).shaking_bridges().run(1))),

@@ -5,7 +5,6 @@ use pillars_tools::cluster::Replica;
 use pillars_tools::fuzz::{Nemesis, fuzz};
 use pillars_truth::agreement::BenOr;
 use pillars_truth::byzantine::{ByzantineFault, Pbft};
-use pillars_truth::commit::TwoPhaseRegister;
 use pillars_truth::paxos::{MultiPaxos, Paxos};
 use pillars_truth::raft::Raft;
 use std::time::Instant;
@@ -98,12 +97,6 @@ fn byzantine_faults() {
             holds(&name, 4, LOG, |node| Pbft::new(node).traitor(traitor, behaviour));
         }
     }
-}
-
-#[test]
-fn commitment() {
-    holds("two-phase commit", 3, LOG, TwoPhaseRegister::new);
-    holds("two-phase commit", 4, LOG, TwoPhaseRegister::new);
 }
 
 /// Three-phase commit and Paxos commit are gone through to the end elsewhere: tests/models/truth/commit.rs.

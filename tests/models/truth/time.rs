@@ -1,14 +1,12 @@
-//! Which event came before which: logical clocks against happened-before, versions against causal
-//! histories, snapshots against the money that there is.
+//! Which event came before which: logical clocks against happened-before, and snapshots
+//! against the money that there is.
 
 use crate::said::each_says;
 use pillars_core::sim::Trials;
 use pillars_truth::time::{
-    Action, DottedVersion, Execution, HybridClock, HybridTime, LamportClock, LogicalClock, Put,
-    RandomExecution, Replicated, SharedKey, SnapshotBy, Transfers, VectorClock, VectorTime,
-    VersionVector, Versioning,
+    Action, Execution, HybridClock, HybridTime, LamportClock, LogicalClock, RandomExecution,
+    SnapshotBy, Transfers, VectorClock, VectorTime,
 };
-use std::collections::BTreeSet;
 
 /// How many runs there are: `RUNS=1000` for the whole.
 fn runs() -> usize {
@@ -193,124 +191,6 @@ fn a_hybrid_clock_by_hand() {
     assert_eq!(clock.tick(-5.0), time(11, 1));
 }
 
-/// Preguica et al., 2010, section 3: two clients write at one server after the same read.
-#[test]
-fn a_dot_tells_concurrent_writes_at_one_server() {
-    let nothing = VersionVector::new();
-    let first = DottedVersion::write(0, &nothing, &[]);
-    let second = DottedVersion::write(0, &nothing, std::slice::from_ref(&first));
-    assert_eq!((first.dot, second.dot), ((0, 1), (0, 2)));
-    assert_eq!(first.partial_cmp(&second), None);
-    // Who has read both replaces both; who has read the first alone, that alone.
-    let both = DottedVersion::context(&[first.clone(), second.clone()]);
-    assert_eq!(both, VersionVector::of(&[(0, 2)]));
-    let third = DottedVersion::write(1, &both, &[]);
-    assert!(first < third && second < third && third.to_string() == "(1:1) after {0:2}");
-    let of_first = DottedVersion::context(std::slice::from_ref(&first));
-    let fourth = DottedVersion::write(0, &of_first, &[first.clone(), second.clone()]);
-    assert!(first < fourth && fourth.partial_cmp(&second).is_none() && fourth.dot == (0, 3));
-    // Version vectors by servers say that the second came after the first.
-    assert!(VersionVector::of(&[(0, 1)]) < VersionVector::of(&[(0, 2)]));
-    assert!(VersionVector::of(&[(0, 1)]).partial_cmp(&VersionVector::of(&[(1, 1)])).is_none());
-}
-
-/// What is lost and what comes back, by versioning: stationary clients, and clients who roam.
-#[test]
-#[ignore = "takes seconds"]
-fn versions_are_kept_as_causal_histories_say() {
-    let key = SharedKey::servers(3).clients(9);
-    for versioning in [Versioning::CausalHistories, Versioning::Dotted] {
-        for key in [key.clone(), key.clone().roaming(), key.clone().exchanges(0.8)] {
-            let survey = key.simulate(versioning, Trials::runs(runs()));
-            let wrong = (survey.lost.mean, survey.resurrected.mean);
-            assert_eq!(wrong, (0.0, 0.0), "{versioning:?}");
-        }
-    }
-    let by = |versioning| key.simulate(versioning, Trials::runs(runs()));
-    let (server, writer) = (by(Versioning::PerServer), by(Versioning::LastWriter));
-    assert!(server.lost.low() > 0.5 && writer.lost.low() > 0.5);
-    let one = by(Versioning::OneVector);
-    let dotted = by(Versioning::Dotted);
-    assert!(one.lost.mean == 0.0 && one.resurrected.low() > 5.0);
-    assert!(one.most_siblings.low() > 2.0 * dotted.most_siblings.high());
-    let client = by(Versioning::PerClient);
-    assert_eq!((client.lost.mean, client.resurrected.mean), (0.0, 0.0));
-    assert!(
-        key.clone().roaming().simulate(Versioning::PerClient, Trials::runs(runs())).lost.low()
-            > 0.0
-    );
-    // Where clocks are wrong, writes of those who had seen the latest are lost too.
-    let wrong = key.clone().skew(50.0).simulate(Versioning::LastWriter, Trials::runs(runs()));
-    assert!(wrong.lost.low() > 1.2 * writer.lost.high() && writer.resurrected.mean == 0.0);
-    // Numbers kept: a dotted version has at most one for each server, and its dot.
-    assert!(dotted.entries.high() < client.entries.low());
-    let exact = by(Versioning::CausalHistories);
-    assert!(client.entries.high() < exact.entries.low());
-}
-
-/// A versioning as a reader would write it: the last writer wins.
-#[derive(Clone, Default)]
-struct Last(Option<(f64, usize)>);
-
-impl Replicated for Last {
-    type Context = ();
-
-    fn read(&self) -> (Vec<usize>, ()) {
-        (self.0.iter().map(|(_, value)| *value).collect(), ())
-    }
-
-    fn write(&mut self, put: &Put, (): &()) {
-        self.merge(&Self(Some((put.clock, put.number))));
-    }
-
-    fn merge(&mut self, other: &Self) {
-        if other.0 > self.0 {
-            self.0 = other.0;
-        }
-    }
-
-    fn entries(&self) -> usize {
-        usize::from(self.0.is_some())
-    }
-}
-
-/// One that forgets to look at what its client had seen keeps everything.
-#[derive(Clone, Default)]
-struct Hoard(BTreeSet<usize>);
-
-impl Replicated for Hoard {
-    type Context = ();
-
-    fn read(&self) -> (Vec<usize>, ()) {
-        (self.0.iter().copied().collect(), ())
-    }
-
-    fn write(&mut self, put: &Put, (): &()) {
-        self.0.insert(put.number);
-    }
-
-    fn merge(&mut self, other: &Self) {
-        self.0.extend(&other.0);
-    }
-
-    fn entries(&self) -> usize {
-        self.0.len()
-    }
-}
-
-#[test]
-fn a_readers_versioning_is_measured_as_the_others_are() {
-    for (key, seed) in [(SharedKey::servers(3).skew(40.0), 1), (SharedKey::servers(2).roaming(), 5)]
-    {
-        let (key, trials) = (key.seed(seed), Trials::runs(20).seed(seed));
-        assert_eq!(key.run_with::<Last>(4), key.run(Versioning::LastWriter, 4));
-        assert_eq!(key.simulate_with::<Last>(trials), key.simulate(Versioning::LastWriter, trials));
-    }
-    let hoard = SharedKey::servers(3).writes(100).simulate_with::<Hoard>(Trials::runs(20));
-    assert!(hoard.lost.mean == 0.0 && hoard.most_siblings.mean > 80.0);
-    assert!(hoard.resurrected.low() > 50.0);
-}
-
 #[test]
 fn markers_keep_the_total_and_clocks_do_not() {
     for accounts in [2, 3, 5] {
@@ -390,8 +270,6 @@ fn a_run_is_a_function_of_its_seed() {
     assert_eq!(base().run(4), base().run(4));
     assert_ne!(base().run(4), base().run(5));
     assert_ne!(base().run(4), base().seed(2).run(4));
-    let key = SharedKey::servers(2);
-    assert_eq!(key.run(Versioning::Dotted, 1), key.run(Versioning::Dotted, 1));
     let bank = Transfers::accounts(3);
     assert_eq!(bank.snapshot(SnapshotBy::Markers, 2), bank.snapshot(SnapshotBy::Markers, 2));
     let measured = base().measure(10, |run| run.events().len() as f64);
@@ -460,16 +338,6 @@ fn what_makes_no_sense_is_told() {
         ),
         case(|| _ = VectorClock::new(3, 3), "so there is no process 3"),
         case(|| _ = HybridClock::new(0.0), "the tick must be a positive number"),
-        case(|| _ = SharedKey::servers(0), "from 1 to 100 servers"),
-        case(
-            || _ = SharedKey::servers(2).exchanges(1.0),
-            "the share of exchanges may be at most 0.99",
-        ),
-        case(|| _ = SharedKey::servers(2).writes(0), "from 1 to 10000 writes"),
-        case(
-            || _ = SharedKey::servers(2).simulate(Versioning::Dotted, Trials::runs(1)),
-            "Trials::runs: an interval needs at least 2 replications",
-        ),
         case(|| _ = Transfers::accounts(1), "from 2 to 100 accounts"),
         case(|| _ = Transfers::accounts(2).skew(101.0), "at most half of the duration of 200 ms"),
         case(

@@ -1,9 +1,9 @@
-//! Reading from afar and running where the data are, against closed forms, bounds and a definition.
+//! Reading from afar, against closed forms, bounds and a definition.
 
 use crate::precision::Precision as _;
 use crate::said::each_says;
 use pillars_core::sim::{Rng, Trials};
-use pillars_work::{DelayScheduling, Racks, fair_shares, great_circle};
+use pillars_work::{Racks, fair_shares, great_circle};
 
 fn near(a: f64, b: f64, relative: f64) -> bool {
     (a - b).abs() <= relative * b.abs()
@@ -101,37 +101,6 @@ fn fair_shares_stay_below_the_bound_and_come_near_it() {
     }
 }
 
-/// Exact for one task, near for jobs that are small beside the cluster; the published bound is enough.
-#[test]
-fn delay_scheduling_is_as_its_formula_says() {
-    let trials = Trials::new(20, 500).seed(1917);
-    for (tasks, machines, copies) in [(1, 50, 3), (20, 100, 3), (5, 1000, 1), (20, 400, 2)] {
-        let job = DelayScheduling::new(tasks, machines, copies);
-        for job in [job.blind(), job, job.skips(5), job.skips(25)] {
-            let placed = job.simulate(trials);
-            let (local, skipped) = (job.local(), job.skipped());
-            println!("{job:?}: {} {local:.4}, {} {skipped:.4}", placed.local, placed.skipped);
-            let exact = |gap: f64, near: bool| gap < 2.5 || tasks > 1 && near;
-            let close = near(placed.local.mean, local, 0.01);
-            assert!(exact(placed.local.error_near_zero(0.006, local), close), "{job:?}");
-            let close = near(placed.skipped.mean, skipped, 0.03);
-            assert!(exact(placed.skipped.precise_error(skipped), close), "{job:?}");
-        }
-    }
-    // As many tasks as machines: who is left has its copies where others took the offers.
-    let large = DelayScheduling::new(100, 100, 2);
-    let part = large.simulate(Trials::new(20, 100)).local.mean / large.local();
-    assert!((0.93..0.97).contains(&part), "{part}");
-    // The example of the paper: 95 % of 20 tasks with 3 copies need 0.23 M skips.
-    let job = DelayScheduling::new(20, 1000, 3);
-    assert!((job.skips_enough(0.95) / 1000.0 - 0.23).abs() < 0.005);
-    for (tasks, copies, local) in [(20, 3, 0.95), (3, 3, 0.9), (200, 2, 0.99), (1, 1, 0.5)] {
-        let job = DelayScheduling::new(tasks, 500, copies);
-        let enough = job.skips(job.skips_enough(local).ceil() as usize).local();
-        assert!(enough >= local, "{tasks} tasks, {copies} copies: {enough} of {local}");
-    }
-}
-
 /// A quarter of the earth, half of it, and degrees of latitude.
 #[test]
 fn places_are_as_far_apart_as_on_a_globe() {
@@ -144,15 +113,12 @@ fn places_are_as_far_apart_as_on_a_globe() {
 
 #[test]
 fn any_number_of_threads_gives_the_same_bytes() {
-    let all = || {
-        let trials = Trials::new(6, 3).seed(1);
-        let reads = Racks::new(5, 10).oversubscribed(4.0).readers(3).simulate(0.3, trials);
-        format!("{reads:?} {:?}", DelayScheduling::new(9, 30, 2).skips(4).simulate(trials))
-    };
+    let racks = Racks::new(5, 10).oversubscribed(4.0).readers(3);
+    let all = || format!("{:?}", racks.simulate(0.3, Trials::new(6, 3).seed(1)));
     let with = |threads| {
         rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap().install(all)
     };
-    assert_eq!(with(1), with(2));
+    assert_eq!(with(1), with(3));
 }
 
 #[test]
@@ -172,11 +138,6 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         ),
         (Box::new(|| _ = Racks::new(2, 1).in_rack(0.5)), "must be from 0 to 0, but it is 0.5"),
         (Box::new(|| _ = Racks::new(2, 2).rate(95.0)), "between 0 and 1, but it is 95"),
-        (Box::new(|| _ = DelayScheduling::new(5, 2, 3)), "5 tasks, 2 machines and 3 copies"),
-        (
-            Box::new(|| _ = DelayScheduling::new(5, 9, 3).skips_enough(1.0)),
-            "above 0 and below 1, but it is 1",
-        ),
         (Box::new(|| _ = great_circle((91.0, 0.0), (0.0, 0.0))), "but one is (91, 0)"),
         (Box::new(|| _ = fair_shares(&[1.0], &[vec![]])), "flow 0 uses no resource"),
         (

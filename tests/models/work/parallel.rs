@@ -6,8 +6,7 @@ use crate::said::each_says;
 use pillars_core::columns::Columns;
 use pillars_core::sim::{Distribution, Estimate, Rng, Trials};
 use pillars_work::{
-    Backoff, Contention, Fanout, Jitter, MapReduce, RetryStorm, Scalability, Serverless,
-    WorkStealing, amdahl, gustafson,
+    Backoff, Fanout, MapReduce, RetryStorm, Scalability, Serverless, amdahl, gustafson,
 };
 
 fn near(a: f64, b: f64, relative: f64) -> bool {
@@ -193,26 +192,6 @@ fn a_function_keeps_as_many_instances_as_it_has_recently_needed() {
     assert!(near(run.instances.mean, peaks, 0.01), "{} and {peaks}", run.instances);
 }
 
-/// Brent's bounds hold, and stealing is within a small factor of the best there is.
-#[test]
-fn stealing_keeps_within_brents_bounds() {
-    for workers in [1, 2, 8, 64] {
-        let program = WorkStealing::new(12, 5, workers);
-        let (least, most) = program.bounds();
-        let run = program.simulate(Trials::new(10, 1));
-        assert!(run.time.low() >= least - 1.0, "{workers}: {} and {least}", run.time);
-        // Stealing itself takes steps: a few times the span (Blumofe and Leiserson).
-        assert!(
-            run.time.high() <= most + 8.0 * program.span(),
-            "{workers}: {} and {most}",
-            run.time
-        );
-        if workers == 1 {
-            assert_eq!((run.time.mean, run.steals.mean), (program.work(), 0.0));
-        }
-    }
-}
-
 /// The same load, two lives: before and after a spike.
 #[test]
 fn a_retry_storm_outlives_its_cause() {
@@ -354,7 +333,7 @@ fn a_task_is_begun_anew_until_a_machine_lasts() {
 fn what_makes_no_sense_is_told_in_a_sentence() {
     type Case = (Box<dyn Fn()>, &'static str);
     let unit = || Distribution::exponential(1.0);
-    let cases: [Case; 12] = [
+    let cases: [Case; _] = [
         (Box::new(move || drop(Fanout::new(unit(), 0))), "at least 1 leaf"),
         (
             Box::new(move || drop(Fanout::new(unit(), 1).hedge_after(-1.0))),
@@ -385,38 +364,8 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
             }),
             "let machines work for longer than a task takes",
         ),
-        (Box::new(|| _ = WorkStealing::new(31, 1, 1)), "a height of at most 30"),
     ];
     each_says(cases);
-}
-
-/// Brooker (2015): of clients that contend for one row, those with full jitter need the fewest
-/// calls, and those without jitter the most of those that back off.
-#[test]
-fn full_jitter_needs_the_fewest_calls() {
-    let race = |clients| Contention::new(clients, Distribution::lognormal(10.0, 0.04));
-    let trials = Trials::new(20, 5).seed(7);
-    // In his program, which comes with the post, the first wait is twice the base, but for the
-    // decorrelated one.
-    let waits = |jitter| {
-        let first = if jitter == Jitter::Decorrelated { 5.0 } else { 10.0 };
-        Backoff::exponential(first, 2_000.0, 3).jitter(jitter)
-    };
-    let kinds = [Jitter::Full, Jitter::Decorrelated, Jitter::Equal, Jitter::None];
-    for clients in [40, 100, 150] {
-        let runs = kinds.map(|jitter| race(clients).backoff(waits(jitter)).simulate(trials));
-        let calls = runs.each_ref().map(|run| run.calls);
-        println!("{clients}: {calls:?}, {:?}", runs.each_ref().map(|run| run.time));
-        assert!(calls[1..].iter().all(|other| calls[0].high() < other.low()), "{calls:?}");
-        assert!(calls[2].high() < calls[3].low(), "{calls:?}");
-        assert!(calls[3].high() < race(clients).simulate(trials).calls.low());
-    }
-    // Alone, each is served at its first call, by four hops.
-    let alone = Contention::new(1, Distribution::deterministic(10.0)).simulate(trials);
-    assert_eq!((alone.calls.mean, alone.time.mean), (1.0, 40.0));
-    // In step, one wins each round: n + (n - 1) + .. + 1 calls in n rounds.
-    let step = Contention::new(10, Distribution::deterministic(1.0)).simulate(trials);
-    assert_eq!((step.calls.mean, step.time.mean), (55.0, 40.0));
 }
 
 /// With two stable states the answer depends on the past; with one it does not.

@@ -5,7 +5,7 @@ use super::{Id, Item, Name, Role};
 use crate::imports::segments;
 use crate::names::{described, on_one_line};
 use ra_ap_syntax::SyntaxNode;
-use ra_ap_syntax::ast::{self, AstNode, HasName, HasVisibility};
+use ra_ap_syntax::ast::{self, AstNode, HasVisibility};
 
 /// The attributes of a node, without their brackets and spaces.
 pub struct Attributes(Vec<String>);
@@ -146,17 +146,5 @@ pub fn of_impl(module: Id, block: &ast::Impl) -> Vec<Impl> {
 fn inherent(item: &ast::AssocItem, is_hidden: bool) -> Option<Gives> {
     let mut member = associated(item, |_| Role::Method)?;
     member.is_hidden |= is_hidden;
-    let earlier = member.is_hidden.then(|| earlier_name(item)).flatten();
-    Some(earlier.unwrap_or_else(|| Gives::Member(Box::new(member))))
-}
-
-/// A hidden method that does nothing but call another one is an earlier name of that method.
-fn earlier_name(item: &ast::AssocItem) -> Option<Gives> {
-    let ast::AssocItem::Fn(function) = item else { return None };
-    let body = function.body()?.stmt_list()?;
-    let [only] = &body.syntax().children().collect::<Vec<_>>()[..] else { return None };
-    let call = only.to_string();
-    let call = call.strip_prefix("self.").or_else(|| call.strip_prefix("Self::"))?;
-    let (earlier, current) = (function.name()?.text().to_string(), call.split('(').next()?);
-    Some(Gives::EarlierName { earlier, current: current.to_owned() })
+    Some(Gives::Member(Box::new(member)))
 }

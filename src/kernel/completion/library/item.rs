@@ -76,7 +76,7 @@ pub struct Name {
 pub struct Item {
     pub entry: Entry,
     pub role: Role,
-    /// The type, trait or variant that defines this member. For the earlier path of a module, it is the current module.
+    /// The type, trait or variant that defines this member.
     pub owner: Option<Id>,
     /// The shortest public path. It is empty if the item is not public.
     pub path: String,

@@ -18,15 +18,10 @@ pub fn link(mut tree: Tree) -> Vec<Item> {
         names.extend(unnamed(&tree, id, &mut resolver));
         items[id].names = names;
     }
-    for (id, module) in tree.modules.iter().filter(|(_, module)| module.is_hidden) {
-        // A hidden module that re-exports all of another is an earlier path of that module.
-        let glob = module.globs.iter().find(|(access, _)| *access == Access::Public);
-        items[*id].owner = glob.and_then(|(_, path)| resolver.item(*id, path));
-    }
     let ends = impls.iter().map(|Impl { module, of, gives }| {
         let other = match gives {
             Gives::Trait(path) | Gives::Target(path) => resolver.item(*module, path),
-            Gives::Member(_) | Gives::EarlierName { .. } => None,
+            Gives::Member(_) => None,
         };
         (resolver.item(*module, of), other)
     });
@@ -89,12 +84,11 @@ fn foreign(items: &mut Vec<Item>, first: Id, path: &[String], docs: &str) -> Id 
 
 /// Adds members to types. Each block comes with its type, and with the trait or the target that it names.
 fn give(items: &mut Vec<Item>, mut blocks: Vec<(Id, Gives, Option<Id>)>) {
-    // A type must have its own members before it gets other names for them, or passes them on.
+    // A type must have its own members before it passes them on.
     blocks.sort_by_key(|(_, gives, _)| match gives {
         Gives::Member(_) => 0,
         Gives::Trait(_) => 1,
-        Gives::EarlierName { .. } => 2,
-        Gives::Target(_) => 3,
+        Gives::Target(_) => 2,
     });
     for (of, gives, other) in blocks {
         let given = match gives {
@@ -104,13 +98,6 @@ fn give(items: &mut Vec<Item>, mut blocks: Vec<(Id, Gives, Option<Id>)>) {
             }
             Gives::Trait(_) | Gives::Target(_) => {
                 other.map_or(vec![], |id| items[id].names.clone())
-            }
-            Gives::EarlierName { earlier, current } => {
-                let names = items[of].names.iter().filter(|it| it.name == current);
-                let methods = names.filter(|it| items[it.item].role != Role::Field);
-                methods
-                    .map(|it| Name { name: earlier.clone(), item: it.item, is_hidden: true })
-                    .collect()
             }
         };
         // A method shadows those of the same name that come later, and so does a field.

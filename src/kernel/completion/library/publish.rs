@@ -35,7 +35,6 @@ pub fn publish(items: &mut [Item]) {
         items[*id].is_listed = false;
     }
     hide_unlisted_traits(items);
-    describe_earlier_modules(items);
 }
 
 /// Searches breadth first, so that each item gets its shortest path. The modules `closed` are not entered.
@@ -82,15 +81,5 @@ fn hide_unlisted_traits(items: &mut [Item]) {
     let hidden: Vec<bool> = items.iter().map(|it| it.owner.is_some_and(is_unlisted)).collect();
     for item in items.iter_mut().filter(|item| item.role != Role::Trait) {
         item.names.iter_mut().for_each(|name| name.is_hidden |= hidden[name.item]);
-    }
-}
-
-/// The earlier path of a module is described as its owner, which is the current module.
-fn describe_earlier_modules(items: &mut [Item]) {
-    for id in 0..items.len() {
-        if let Item { role: Role::Module, owner: Some(current), .. } = items[id] {
-            let names = std::mem::take(&mut items[id].names);
-            items[id] = Item { names, is_listed: false, ..items[current].clone() };
-        }
     }
 }

@@ -60,11 +60,6 @@ pub enum Gives {
     Trait(Vec<String>),
     /// The members of another type: the target of `Deref` or of a type alias.
     Target(Vec<String>),
-    /// A hidden name for one of its methods.
-    EarlierName {
-        earlier: String,
-        current: String,
-    },
 }
 
 /// All that the crates declare.
@@ -136,7 +131,7 @@ impl Tree {
         }
     }
 
-    /// A hidden module holds earlier names, so what it declares by name is hidden too.
+    /// What a hidden module declares by name is hidden too.
     fn access(&self, module: Id, item: &impl HasVisibility, attributes: &Attributes) -> Access {
         let most = if self.modules[&module].is_hidden { Access::Hidden } else { Access::Public };
         attributes.access(item).min(most)

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The public modules that are meant only for the engine or for the library's other crates.
-const INTERNAL: &str = "aliases allocator cell checks deadline instances numbering roots print_macros runner scope sorting style warm watchdog";
+const INTERNAL: &str = "allocator cell checks deadline instances numbering roots print_macros runner scope sorting style warm watchdog";
 
 /// A declaration that the scan has found.
 struct Scanned {
@@ -101,9 +101,7 @@ fn is_exported(folder: &Path, module: &str, name: &str) -> bool {
     let is_passed_on = (0..modules.len()).all(|depth| {
         let parent = modules[..depth].iter().fold(folder.to_owned(), |path, it| path.join(it));
         let files = [parent.join("lib.rs"), parent.join("mod.rs"), parent.with_extension("rs")];
-        let earlier = folder.join("earlier").join(modules[..depth].join("/")).join("mod.rs");
-        let text = files.map(read).concat() + &read(earlier);
-        let text = text.replace("#[doc(hidden)]\npub ", "");
+        let text = files.map(read).concat().replace("#[doc(hidden)]\npub ", "");
         text.contains(&format!("pub mod {};", modules[depth])) || exports(&text, modules[depth])
     });
     is_passed_on
@@ -128,7 +126,7 @@ fn scan() -> Vec<Scanned> {
             let inner = file.strip_prefix(&folder).unwrap().with_extension("");
             let inner = inner
                 .iter()
-                .skip_while(|it| *it == "earlier" || *it == "runtime")
+                .skip_while(|it| *it == "runtime")
                 .map(|it| it.to_str().unwrap())
                 .filter(|it| !["lib", "mod"].contains(it));
             let path: Vec<&str> = [name].into_iter().chain(inner).collect();
@@ -234,40 +232,9 @@ fn every_public_name_finds_its_item_without_a_path() {
 }
 
 #[test]
-fn no_earlier_name_is_advertised_and_each_leads_to_the_current_item() {
+fn whatever_is_offered_has_the_name_of_its_definition() {
     let library = real().library();
-    let files = rust_files(&pillars_prebuild::source_root().unwrap().join("src/library/models"));
-    let files = files.iter().filter(|file| file.ends_with("aliases.rs"));
-    let text: String = files.map(|file| fs::read_to_string(file).unwrap()).collect();
-    let all = words(&text);
-    let renamed = all.windows(3).filter(|it| it[1] == "as").map(|it| (&it[2], &it[0]));
-    let renamed: BTreeSet<_> = renamed.collect();
-    assert!(renamed.len() > 20);
-    for (earlier, current) in renamed {
-        assert!(!offered(real(), earlier).contains(earlier), "{earlier}");
-        if !library.follow(&library.prelude(), &[earlier]).is_empty() {
-            assert!(has_word(help(real(), earlier).lines().next().unwrap(), current), "{earlier}");
-        }
-    }
-    let methods = text
-        .lines()
-        .filter(|line| line.contains("]("))
-        .filter_map(|it| it.trim().split_once(" => "));
-    for (earlier, rest) in methods.filter(|(earlier, _)| !earlier.starts_with(['/', '('])) {
-        let (of, name) = earlier.split_once("::").unwrap();
-        assert!(!offered(real(), earlier).iter().any(|it| it == name), "{earlier}");
-        assert!(
-            help(real(), earlier).starts_with(&format!("// {of}::{}\n", words(rest)[0])),
-            "{earlier}"
-        );
-    }
-    // Whatever is offered is offered under the name of its definition.
     for (id, item) in library.listed() {
-        assert!(
-            !item.path.contains("aliases") && !item.path.contains("::in_root"),
-            "{}",
-            item.path
-        );
         for name in library.inside(&[id]) {
             let inner = library.item(name.item);
             assert!(

@@ -177,18 +177,3 @@ fn a_cell_is_whole_unfinished_or_wrong() {
         assert_eq!(assistant().is_complete(code), expected, "{code}");
     }
 }
-
-#[test]
-fn an_earlier_model_comes_last_unless_it_is_asked_for_by_name() {
-    let models =
-        "/// A rumour.\n///\n/// An earlier model, succeeded by `Gossip`.\npub struct Flood;
-        /// Rounds.\n///\n/// A rumour, but no flood.\npub struct Gossip;";
-    let library = library_of(&[("lib.rs", models)]);
-    let found = |query| {
-        let page = crate::search::search(&library, query, pillars_jupyter::Detail::Source);
-        page.unwrap().data["text/plain"].to_string()
-    };
-    let list = found("rumour");
-    assert!(list.find("Gossip").unwrap() < list.find("Flood").unwrap(), "{list}");
-    assert!(found("flood").contains("succeeded by `Gossip`"));
-}

@@ -85,31 +85,22 @@ fn the_terms_of_an_experiment_lead_to_items_that_exist() {
 }
 
 #[test]
-fn the_earlier_forms_of_an_experiment_name_the_present_ones() {
-    for (earlier, present) in [
+fn the_help_for_a_short_form_names_the_general_one() {
+    for (short, general) in [
         ("Scenario::survey", "System::of(3, Raft::new).simulate("),
-        ("LiveView::of_replicas", "&System::of(3, Raft::new)"),
-        ("Measured::availability", "share(\"answered\")"),
-        ("Measured::latency", "latency_quantile(0.99)"),
+        ("ScenarioResults::availability", "share(\"answered\")"),
+        ("ScenarioResults::latency", "latency_quantile(p)"),
     ] {
-        let text = help(real(), earlier);
-        assert!(text.contains(present), "{earlier}: {text}");
+        let text = help(real(), short);
+        assert!(text.contains(general), "{short}: {text}");
     }
 }
 
 #[test]
-fn help_has_no_needless_import_and_no_earlier_name() {
-    for (name, unwanted) in [
-        ("Replica", "use pillars"),
-        ("Queue::observe", "use pillars"),
-        ("Outbox", "fn after("),
-        ("Sweep", "largest_gap_in_bars"),
-        ("pillars::sim", "Stream"),
-        ("pillars::truth", "hunt"),
-        ("gap_in_bars", "gap_in_bars("),
-    ] {
+fn help_has_no_needless_import() {
+    for name in ["Actor", "Queue::observe"] {
         let text = help(real(), name);
-        assert!(!text.contains(unwanted), "{name}: {text}");
+        assert!(!text.contains("use pillars"), "{name}: {text}");
     }
 }
 

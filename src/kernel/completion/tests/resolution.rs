@@ -31,7 +31,7 @@ const FILES: [(&str, &str); 6] = [
         "blocks.rs",
         "use crate::{a, b::Same};
          impl Same { pub fn of_b(&self) {} }
-         #[doc(hidden)] impl a::Same { pub fn earlier(&self) { self.of_a(); } }",
+         #[doc(hidden)] impl a::Same { pub fn hidden(&self) { self.of_a(); } }",
     ),
     ("prelude.rs", "pub use crate::a::Same; #[doc(hidden)] pub use crate::old::Older;"),
 ];
@@ -74,13 +74,12 @@ fn a_page_has_the_import_the_members_and_the_namesakes() {
     for (name, expected) in [
         ("Same", &*format!("{same}\n\n{other}")),
         ("Older", same),
-        ("Older::earlier", "// Same::of_a\npub fn of_a(&self)"),
         ("b::Same::of_b", "use pillars::b::Same;\n\n// Same::of_b\npub fn of_b(&self)"),
         ("Long::One::size", "use pillars::a::Long;\n\n// One::size\nsize: u8"),
     ] {
         assert_eq!(help(&small, name), expected);
     }
-    for name in ["secret", "closed", "earlier", "restricted", "of_tests", "Two", "Olde"] {
+    for name in ["secret", "closed", "hidden", "restricted", "of_tests", "Two", "Olde"] {
         assert!(help(&small, name).starts_with("there is no description"), "{name}");
     }
 }

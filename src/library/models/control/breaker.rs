@@ -16,9 +16,6 @@ use std::fmt;
 use std::sync::Arc;
 pub use survey::OutageSurvey;
 
-#[doc(hidden)]
-pub use crate::aliases::in_breaker::*;
-
 /// The result of one call, as a circuit breaker sees it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Call {

@@ -5,15 +5,9 @@
 //! exactly; beside it are a simulation and the laws for large groups (Frieze and Grimmett, 1985;
 //! Pittel, 1987; Karp and others, 2000).
 
-#[path = "earlier/gossip/flood.rs"]
-mod flood;
-mod rumor;
-
-pub use flood::{Flood, Flooded};
 use pillars_core::checks::{at_least, below_one, several};
 use pillars_core::columns::Columns;
 use pillars_core::sim::{Estimate, Rng, replicate};
-pub use rumor::{Rumor, RumorSurvey};
 use std::sync::Arc;
 
 type Peers = Arc<dyn Fn(&mut Rng, usize, usize) -> usize + Send + Sync>;

@@ -14,13 +14,9 @@
 //! assert_eq!((hasty.detection(1.0), calm.detection(1.0)), (Some(5.0), Some(25.0)));
 //! ```
 
-#[path = "earlier/health/pool.rs"]
-mod pool;
-
 use super::run_length::run_length;
 use pillars_core::checks::{at_least, positive, probability};
 use pillars_core::sim::{Estimate, Rng, Trials, replicate};
-pub use pool::Pool;
 use std::fmt;
 use std::sync::Arc;
 

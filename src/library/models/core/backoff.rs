@@ -28,7 +28,7 @@ pub struct Backoff {
 ///
 /// ```
 /// # use pillars_core::{backoff::Backoff, backoff::Jitter, sim::Rng};
-/// // The third wait is 4 without jitter. `Contention` shows what jitter saves.
+/// // The third wait is 4 without jitter.
 /// let backoff = Backoff::exponential(1.0, 64.0, 10).jitter(Jitter::Equal);
 /// let wait = backoff.delay(2, 0.0, &mut Rng::new(1, 0, "backoff")).unwrap();
 /// assert!((2.0..4.0).contains(&wait));

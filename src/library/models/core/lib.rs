@@ -1,7 +1,6 @@
 //! The core of all simulations: random numbers, events, processes and statistics.
 //! Cells know a part of this crate as `pillars::tools`.
 
-mod aliases;
 pub mod arrivals;
 pub mod backoff;
 pub mod checks;

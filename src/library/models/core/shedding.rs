@@ -30,8 +30,7 @@ type Fresh = Arc<dyn Fn() -> Box<dyn FnMut(Seen) -> bool + Send> + Send + Sync>;
 /// A load shedding policy: which requests an overloaded server drops, and in which order it serves
 /// the others.
 ///
-/// `Overload::simulate` tries a policy on a single server, and `Scenario::shedding` gives a policy
-/// to the nodes of a cluster.
+/// `Scenario::shedding` gives a policy to the nodes of a cluster.
 ///
 /// ```
 /// # use pillars_core::shedding::SheddingPolicy;

@@ -2,7 +2,6 @@
 //! Cells know this crate as `pillars::tools`.
 
 pub mod actor;
-mod aliases;
 pub mod cluster;
 pub mod consistency;
 pub mod encoding;

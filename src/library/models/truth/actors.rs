@@ -1,8 +1,7 @@
 //! Lets `System::of` take the protocols of this pillar.
 
 use crate::byzantine::Pbft;
-use crate::commit::TwoPhaseRegister;
 use crate::paxos::{MultiPaxos, Paxos};
 use crate::raft::Raft;
 
-pillars_tools::replicas_as_actors!(MultiPaxos, Paxos, Pbft, Raft, TwoPhaseRegister);
+pillars_tools::replicas_as_actors!(MultiPaxos, Paxos, Pbft, Raft);

@@ -1,55 +1,11 @@
-//! A framework for leader-election protocols that users write themselves: the clients' request and the safety property.
+//! Leader election as an object that clients can call.
 
 use pillars_core::sim::Rng;
-use pillars_tools::cluster::{Property, Workload, measured_here};
+use pillars_tools::cluster::{Workload, measured_here};
 use pillars_tools::consistency::{History, Specification, judged_here};
 use pillars_tools::encoded;
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
-
-/// Implemented by a replica whose protocol elects leaders term by term, so that [`OneLeaderATerm`]
-/// can check it.
-pub trait Elects {
-    /// Returns the term in which this replica is the leader, or `None` if it is not a leader.
-    fn leads(&self) -> Option<u64>;
-}
-
-/// The safety property of leader election: at most one replica leads in each term (election safety;
-/// Ongaro, 2014, section 3.4).
-///
-/// It is checked over the whole run: two leaders of the same term violate it even if the first one
-/// has crashed or stepped down before the second one appears.
-///
-/// ```
-/// # use pillars_tools::cluster::Property;
-/// # use pillars_truth::election::*;
-/// struct Node(Option<u64>);
-/// impl Elects for Node {
-///     fn leads(&self) -> Option<u64> { self.0 }
-/// }
-/// let nodes = [Node(Some(1)), Node(Some(1))];
-/// let mut property = OneLeaderATerm::default();
-/// assert!(property.check(0, &nodes).is_ok());
-/// assert!(property.check(1, &nodes).is_err());
-/// ```
-#[derive(Clone, Debug, Default)]
-pub struct OneLeaderATerm {
-    leaders: BTreeMap<u64, usize>,
-}
-
-impl<R: Elects> Property<R> for OneLeaderATerm {
-    fn name(&self) -> &'static str {
-        "at most one leader per term"
-    }
-
-    fn check(&mut self, node: usize, replicas: &[R]) -> Result<(), String> {
-        let Some(term) = replicas[node].leads() else { return Ok(()) };
-        match *self.leaders.entry(term).or_insert(node) {
-            first if first == node => Ok(()),
-            first => Err(format!("nodes {first} and {node} both lead in term {term}")),
-        }
-    }
-}
 
 /// The specification of an elected leader: clients ask who leads, and no two responses may name
 /// different leaders of the same term.

@@ -3,8 +3,6 @@
 
 mod actors;
 pub mod agreement;
-#[doc(hidden)]
-mod aliases;
 pub mod byzantine;
 pub mod commit;
 pub mod election;
@@ -13,6 +11,3 @@ pub mod raft;
 mod retransmission;
 pub mod time;
 pub mod transactions;
-
-#[doc(hidden)]
-pub use crate::aliases::in_truth::*;

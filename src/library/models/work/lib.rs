@@ -1,9 +1,6 @@
 //! The pillar Work: queues, load balancers and parallel work.
 //! Cells know this crate as `pillars::work`.
 
-#[doc(hidden)]
-mod aliases;
-
 pub mod balance;
 mod closed;
 pub mod discipline;
@@ -50,13 +47,9 @@ pub use fork_join::ForkJoin;
 pub use markov::{ChainError, MarkovChain, StateDistribution};
 pub use network::{Network, Station};
 pub use parallel::{
-    Contended, Contention, DelayScheduling, Fanout, Invocations, Jobs, Latencies, MapReduce,
-    Placed, Racks, Reads, RetryStorm, Scalability, Serverless, Steps, WorkStealing, amdahl,
-    fair_shares, great_circle, gustafson,
+    Fanout, Invocations, Jobs, Latencies, MapReduce, Racks, Reads, RetryStorm, Scalability,
+    Serverless, amdahl, fair_shares, great_circle, gustafson,
 };
 pub use policy::{LoadBalancingPolicy, Servers};
 pub use queue::Queue;
 pub use theory::{Theory, TheoryError, erlang_b, erlang_c, halfin_whitt};
-
-#[doc(hidden)]
-pub use crate::aliases::in_work::*;

@@ -7,9 +7,6 @@ use std::collections::VecDeque;
 use std::fmt;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::aliases::in_work::*;
-
 /// A load balancing policy: which server gets the next customer.
 ///
 /// ```

@@ -30,7 +30,7 @@ use std::ops::Range;
 /// ```
 /// # use pillars::prelude::*;
 /// let calm = Scenario::nodes(3).clients(1).latency(Distribution::deterministic(2.0));
-/// let (_, run) = calm.until(10.0).settling(1.0).trace(Abd::new, 0);
+/// let (_, run) = System::of(3, Abd::new).trace(&calm.until(10.0).settling(1.0), 0);
 /// display(SpaceTimeDiagram::new("Reads and writes with ABD", "ms", &run));
 /// ```
 #[derive(Clone, Debug)]
@@ -64,7 +64,7 @@ fn ends(message: &Arrow) -> f64 {
 }
 
 impl SpaceTimeDiagram {
-    /// Draws a whole run, as `Scenario::trace` returns it. `unit` is the unit of the times in it,
+    /// Draws a whole run, as `System::trace` returns it. `unit` is the unit of the times in it,
     /// such as `"ms"`.
     ///
     /// # Panics

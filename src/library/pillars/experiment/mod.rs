@@ -34,5 +34,5 @@ pub use rules_check::RulesCheck;
 pub use sweep::{Sweep, sweep};
 pub use tables::{BalancerTables, MeasureTables, QueueTables, RetryStormTables};
 pub use ticks::claims;
-pub use timeline::{HistoryTimeline, SurveyTimeline, surveys};
+pub use timeline::{HistoryTimeline, SurveyTimeline};
 pub use values::SweepValues;

@@ -2,11 +2,9 @@
 //! return them.
 
 use super::over_time::Overview;
-use crate::control::operations::Divergence;
-use crate::control::{ChainSurvey, OutageSurvey, Scaled, Spread};
+use crate::control::{OutageSurvey, Scaled, Spread};
 use crate::display::{Bundle, Rich};
 use crate::intelligence::BanditSurvey;
-use crate::intelligence::ChaosRun;
 use crate::intelligence::Playback;
 use crate::request::PathSurvey;
 use crate::table::Table;
@@ -139,12 +137,9 @@ tables_of_columns!(
     Flow<Estimate>,
     Scaled,
     OutageSurvey,
-    ChainSurvey,
     Spread,
-    Divergence,
     BanditSurvey,
     Playback,
-    ChaosRun,
 );
 
 impl MeasureTables for [Estimate] {
@@ -195,8 +190,7 @@ fn summary(runs: &Measured, overview: Overview) -> Table {
         .counts("undecided", &[runs.undecided()])
         .counts("with a broken invariant", &[broken])
         .numbers("messages per request", &[runs.messages().mean]);
-    let rows = [overview];
-    Overview::add_latency(Overview::add_availability(table, &rows), &rows).noted(&doubts)
+    overview.added_to(table).noted(&doubts)
 }
 
 /// A cell that ends in `theory()` needs no `unwrap`.

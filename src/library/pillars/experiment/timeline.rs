@@ -1,14 +1,10 @@
 //! Histories of operations as drawings, with the operations that violate consistency marked.
 
-use super::over_time::Overview;
 use crate::chart::{Mark, Timeline};
 use crate::display::{Bundle, Rich};
-use crate::table::Table;
-use crate::tools::cluster::{Measured, ScenarioResults, Workload};
+use crate::tools::cluster::{ScenarioResults, Workload};
 use crate::tools::consistency::{ConsistencyChecker, History, Lanes, Specification, Verdict};
-use crate::tools::doubt::{Cause, Doubt};
 use crate::tools::number::grouped;
-use crate::tools::sim::Estimate;
 use std::fmt::Display;
 
 /// The number of operations that a history shows at the end of a cell.
@@ -150,96 +146,6 @@ impl<O: Workload> SurveyTimeline for ScenarioResults<O> {
         let whiles = if self.has_faults() { self.troubled() } else { vec![] };
         whiles.into_iter().fold(drawing, |all, during| all.band(during, "something is wrong"))
     }
-}
-
-/// Compares protocols or scenarios: returns a table with one row for each survey. `sides` are
-/// groups of nodes, such as the two sides of a partition, with their names. These columns are
-/// shares from 0 to 1:
-///
-/// | column | share |
-/// |---|---|
-/// | `linearizable` | of the runs whose history is linearizable |
-/// | `ended at a broken property` | of the runs that ended early because a property of the protocol was violated; the column exists only if there are any |
-/// | `… answered` | of the requests to the nodes of a side that were answered in time, during the faults |
-/// | `stale reads` | of the reads that returned an old value |
-/// | `lost` | of the acknowledged writes that were lost in the end |
-/// | `agree in the end` | of the runs at whose end all nodes agreed |
-///
-/// If some store has stale reads, `visible_median` and `visible_p99` follow. They are the time until an
-/// update is [visible](Measured::visibility) at every node, in milliseconds.
-///
-/// The last columns are the median latency of all requests, and its 99th percentile if there are at least 100. A
-/// request that got no response counts as infinitely late. Without `sides`, the `availability` of all nodes in the whole run comes before them.
-///
-/// ```
-/// # use pillars::prelude::*;
-/// let cut = Scenario::nodes(3).partition(&[&[0, 1], &[2]], 300.0..700.0);
-/// let abd = System::of(3, Abd::new).simulate(&cut, Trials::runs(10));
-/// let last = System::of(3, LastWriterWins::new).simulate(&cut, Trials::runs(10));
-/// let table = surveys(&[("ABD", &abd), ("last writer wins", &last)], &[("minority", &[2])]);
-/// assert_eq!(table.column("linearizable")[0], 1.0);
-/// ```
-///
-/// # Panics
-/// If a side contains a node that does not exist, or no client sent requests to its nodes.
-#[track_caller]
-pub fn surveys<O: Workload>(
-    rows: &[(&str, &ScenarioResults<O>)],
-    sides: &[(&str, &[usize])],
-) -> Table {
-    let overviews: Vec<Overview> = rows.iter().map(|(_, survey)| Overview::of(survey)).collect();
-    let rows: Vec<(&str, &Measured)> =
-        rows.iter().map(|(name, survey)| (*name, &***survey)).collect();
-    with_overviews(side_by_side(&rows, sides), &overviews, sides.is_empty())
-}
-
-fn with_overviews(table: Table, rows: &[Overview], needs_availability: bool) -> Table {
-    // Some store in a comparison is usually meant to fail, and its row shows that. But no row shows an overload.
-    let doubts = rows.iter().flat_map(|it| &it.doubts);
-    doubts.filter(|it| it.cause == Cause::NoSteadyState).for_each(Doubt::raise);
-    let table = if needs_availability { Overview::add_availability(table, rows) } else { table };
-    Overview::add_latency(table, rows)
-}
-
-/// The part of [`surveys`] that does not depend on the type of the object, so that cells need not
-/// compile it.
-#[track_caller]
-fn side_by_side(rows: &[(&str, &Measured)], sides: &[(&str, &[usize])]) -> Table {
-    let names: Vec<&str> = rows.iter().map(|(name, _)| *name).collect();
-    let column = |measure: &dyn Fn(&Measured) -> Estimate| -> Vec<f64> {
-        rows.iter().map(|(_, survey)| measure(survey).mean).collect()
-    };
-    let counts = || rows.iter().map(|(_, survey)| survey.count());
-    let runs = match (counts().min().unwrap_or(0), counts().max().unwrap_or(0)) {
-        (least, most) if least < most => format!("{least} to {most} runs each"),
-        (all, _) => format!("{all} runs each"),
-    };
-    let mut table = Table::new(&runs)
-        .texts("survey", &names)
-        .numbers("linearizable", &column(&Measured::linearizable));
-    let safe = column(&Measured::safe);
-    if safe.iter().any(|part| *part < 1.0) {
-        let ended: Vec<f64> = safe.iter().map(|part| 1.0 - part).collect();
-        table = table.numbers("ended at a broken property", &ended);
-    }
-    for (side, nodes) in sides {
-        let answered = column(&|survey| survey.availability(nodes));
-        table = table.numbers(&format!("{side} answered"), &answered);
-    }
-    if rows.iter().any(|(_, survey)| survey.judges_reads()) {
-        table = table.numbers("stale reads", &column(&Measured::stale_reads));
-    }
-    table = table
-        .numbers("lost", &column(&Measured::lost))
-        .numbers("agree in the end", &column(&Measured::converged));
-
-    let is_late = |it: &Measured| it.judges_reads() && it.stale_reads().mean > 0.0;
-    if rows.iter().all(|(_, it)| it.judges_updates()) && rows.iter().any(|(_, it)| is_late(it)) {
-        table = table
-            .numbers("visible_median", &column(&|survey| survey.visibility(0.5)))
-            .numbers("visible_p99", &column(&|survey| survey.visibility(0.99)));
-    }
-    table
 }
 
 #[cfg(test)]

@@ -118,7 +118,6 @@ fn histories() {
 fn surveyed<O: Workload + 'static>() {
     let survey: ScenarioResults<O> = take("");
     black_box((survey.timeline(), survey.counterexample().is_some(), survey.runs().len()));
-    black_box(surveys(&[("", &survey)], &[]));
     black_box((survey.bundle(), survey.over_time(1.0), survey.calls(""), survey.throughput()));
 }
 

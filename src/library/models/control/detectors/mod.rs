@@ -26,14 +26,11 @@ mod members;
 mod phi;
 mod swim;
 
-pub use heartbeat::{Chen, Timeout};
+pub use heartbeat::Timeout;
 pub use link::Link;
 pub use measure::Watched;
 pub use phi::PhiAccrualDetector;
 pub use swim::{Crash, FalseAlarms, Swim};
-
-#[doc(hidden)]
-pub use crate::aliases::in_detectors::*;
 
 /// A heartbeat that was received.
 #[derive(Clone, Copy, Debug, PartialEq)]

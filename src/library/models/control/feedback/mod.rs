@@ -9,35 +9,28 @@
 //! random requests in a queue before the same servers: two methods for one system.
 //!
 //! ```
-//! # use pillars_control::{Hpa, Load, Reading, Service};
+//! # use pillars_control::{Load, Reading, Service};
 //! let load = Load::step(50.0, 150.0, 600.0);
 //! let service = Service::new(load, 10.0).start_up(60.0).servers(10);
-//! let scaled = service.run(Hpa::new(0.5), 3600.0);
-//! assert!(scaled.late_time > 0.0 && scaled.wanted.last() == Some(&30.0));
-//! // A scaler of your own: enough servers for half of their capacity.
-//! let mine = |seen: Reading| seen.ready * seen.value / 0.5;
-//! assert!(service.run(mine, 3600.0).server_hours > 10.0);
+//! // Ask for enough servers that each is half busy.
+//! let scaled = service.run(|seen: Reading| seen.ready * seen.value / 0.5, 3600.0);
+//! assert!(scaled.late_time > 0.0 && scaled.server_hours > 10.0);
 //! ```
 
 mod fleet;
 mod fluid;
-mod hpa;
 mod load;
 mod pid;
 mod plant;
 mod queue;
 mod scaled;
 mod service;
-#[path = "../earlier/feedback/threshold.rs"]
-mod threshold;
 
-pub use hpa::Hpa;
 pub use load::Load;
 pub use pid::Pid;
 pub use plant::{Margins, Plant, Unstable};
 pub use scaled::{Scaled, ScaledSurvey};
 pub use service::{Metric, Service};
-pub use threshold::Threshold;
 
 /// What a scaler sees in each period.
 ///

@@ -27,10 +27,10 @@ pub enum Metric {
 /// rounded to whole steps.
 ///
 /// ```
-/// # use pillars_control::{Hpa, Load, Service};
+/// # use pillars_control::{Load, Reading, Service};
 /// let flash_crowd = Load::spike(50.0, 400.0, 600.0, 1800.0);
 /// let service = Service::new(flash_crowd, 10.0).servers(10).start_up(60.0);
-/// let scaled = service.run(Hpa::new(0.7), 3600.0);
+/// let scaled = service.run(|seen: Reading| seen.ready * seen.value / 0.7, 3600.0);
 /// assert!(scaled.late_requests > 0.1);
 /// ```
 #[derive(Clone, Debug)]

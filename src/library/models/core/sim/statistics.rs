@@ -28,8 +28,8 @@ pub(super) const FEW: f64 = 10.0;
 /// **Percentiles** are *pooled*: they are those of the observations of all runs together. Each run keeps a
 /// histogram, so memory does not grow with its length; a `Scenario` uses the histories that it keeps
 /// anyway. The share of observations above the percentile has an interval, from its spread over the runs,
-/// and the percentiles at the ends of that interval bound the estimate. Two results deliberately describe a
-/// single period instead: the predictions of a fit to a log, and the dashboards of `Fleet`.
+/// and the percentiles at the ends of that interval bound the estimate. The predictions of a fit to a log
+/// deliberately describe a single period instead.
 ///
 /// **Rare events** get a bound even if no run saw one. For example, if none of 400,000 customers finds a
 /// queue with 70 places full at a load of 0.8, the share that is lost is 0 ± 0.000048. With fewer than ten

@@ -1,5 +1,4 @@
-//! Anomaly detection: control charts, how long they run until an alarm, and which incidents they
-//! find in a load.
+//! Anomaly detection: control charts, and how long they run until an alarm.
 //!
 //! ```
 //! # use pillars_intelligence::ControlChart;
@@ -11,9 +10,6 @@
 mod chart;
 mod exact;
 mod runs;
-#[path = "../earlier/anomaly/watch.rs"]
-mod watch;
 
 pub use chart::{ControlChart, Watcher};
 pub use runs::{AverageRunLength, RunLengths};
-pub use watch::{Found, Watch};

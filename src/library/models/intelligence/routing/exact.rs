@@ -1,9 +1,7 @@
-//! Exact results for two replicas, by going through all outcomes, and the value of optimal play.
+//! Exact results for two replicas, by going through all outcomes.
 
 use super::Bandit;
 use super::policy::{ArmStatistics, BanditPolicy, Memory, Score};
-use pillars_core::checks::within;
-use pillars_core::roots::Bracket;
 
 /// The largest number of requests for exact results, whose states grow with the fourth power.
 const MOST: usize = 100;
@@ -145,8 +143,7 @@ impl BanditPolicy {
     }
 
     /// The exact mean number of responses to this many requests with two replicas of unknown quality,
-    /// whose probabilities to answer are uniformly distributed. [`bayes_optimum`] is the largest
-    /// possible value.
+    /// whose probabilities to answer are uniformly distributed.
     ///
     /// Returns `None` for [`BanditPolicy::oracle`], [`BanditPolicy::ab_test`],
     /// [`BanditPolicy::custom`], and policies with [`BanditPolicy::fading`] or
@@ -181,101 +178,11 @@ impl Bandit {
     }
 }
 
-/// The largest mean number of responses that any policy can get from this many requests to two
-/// replicas of unknown quality (uniform priors), by backward induction (Bradt, Johnson and Karlin,
-/// 1956): 1/2 for one request, 13/12 for two.
-///
-/// # Panics
-/// If `requests` is not from 1 to 100.
-#[track_caller]
-pub fn bayes_optimum(requests: usize) -> f64 {
-    short("bayes_optimum", requests);
-    let mut worth = vec![0.0; (requests + 1).pow(3)];
-    for done in (0..requests).rev() {
-        pillars_core::interrupt::tick();
-        let mut before = vec![0.0; worth.len()];
-        all_known(done, |known| {
-            let of = |replica: usize| {
-                let p = known.believed(replica);
-                let after = |answered| worth[known.after(replica, answered).place(requests)];
-                p * (1.0 + after(true)) + (1.0 - p) * after(false)
-            };
-            before[known.place(requests)] = of(0).max(of(1));
-        });
-        worth = before;
-    }
-    worth[0]
-}
-
-/// The Gittins index (1979) of a replica that has `answered` and `failed` this many requests, with
-/// a uniform prior: the known success probability of another replica that would be equally good.
-///
-/// `discount` is the value of the next request relative to this one. Sending each request to the
-/// replica with the highest index is optimal for any number of replicas.
-///
-/// # Panics
-/// If `discount` is not from 0 to 0.995.
-#[track_caller]
-pub fn gittins_index(answered: usize, failed: usize, discount: f64) -> f64 {
-    within("gittins_index", "discount", discount, 0.0, 0.995);
-    // Later requests have a weight below e^-9, and can hardly change the mean.
-    let steps = (9.0 / (1.0 - discount)).ceil() as usize;
-    let (a, b) = ((1 + answered) as f64, (1 + failed) as f64);
-    let mean = |step: usize, more: usize| (a + more as f64) / (a + b + step as f64);
-    let is_worth_more_than = |sure: f64| {
-        pillars_core::interrupt::tick();
-        // Values are scaled by 1 - discount, so switching to the known replica for ever is worth its probability
-        // `sure`.
-        let mut worth: Vec<f64> = (0..=steps).map(|more| mean(steps, more).max(sure)).collect();
-        for step in (1..steps).rev() {
-            for more in 0..=step {
-                let p = mean(step, more);
-                let later = p * worth[more + 1] + (1.0 - p) * worth[more];
-                worth[more] = sure.max((1.0 - discount) * p + discount * later);
-            }
-        }
-        let p = mean(0, 0);
-        let later = p * worth[1] + (1.0 - p) * worth[0];
-        (1.0 - discount) * p + discount * later > sure
-    };
-    Bracket::new(mean(0, 0), 1.0).bisect_to(1e-7, is_worth_more_than).middle()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use pillars_core::sim::integral::integral;
     use statrs::distribution::{Beta, Continuous, ContinuousCDF};
-
-    /// Compares the optimum with a brute-force search over all strategies that depend on the history.
-    #[test]
-    fn nobody_plays_better_than_the_optimum() {
-        /// The largest expected number of answers to the remaining requests, found by trying both replicas after every
-        /// history.
-        fn best(history: &mut Vec<(usize, bool)>, left: usize) -> f64 {
-            if left == 0 {
-                return 0.0;
-            }
-            let mut most = 0.0f64;
-            for replica in 0..2 {
-                let mine = || history.iter().filter(|(who, _)| *who == replica);
-                let answered = mine().filter(|(_, answered)| *answered).count();
-                let p = (answered + 1) as f64 / (mine().count() + 2) as f64;
-                let mut after = |answered| {
-                    history.push((replica, answered));
-                    let worth = best(history, left - 1);
-                    history.pop();
-                    worth
-                };
-                most = most.max(p * (1.0 + after(true)) + (1.0 - p) * after(false));
-            }
-            most
-        }
-        for requests in 1..8 {
-            assert!((bayes_optimum(requests) - best(&mut vec![], requests)).abs() < 1e-12);
-        }
-        assert!((bayes_optimum(2) - 13.0 / 12.0).abs() < 1e-12);
-    }
 
     #[test]
     fn the_sum_for_the_better_one_is_the_integral() {

@@ -7,7 +7,6 @@ mod survey;
 mod theory;
 
 pub use crowd::Crowded;
-pub use exact::{bayes_optimum, gittins_index};
 pub use policy::{ArmStatistics, BanditPolicy};
 pub use survey::BanditSurvey;
 

@@ -2,9 +2,7 @@
 
 use super::hash::both;
 use super::scheme::Placement;
-use pillars_core::roots::Bracket;
 use pillars_core::sim::{Estimate, Trials, replicate};
-use statrs::distribution::{Beta, ContinuousCDF};
 
 /// The keys that move when a node joins or leaves, as shares of all keys from 0 to 1.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -140,32 +138,6 @@ pub fn ring_deviation(nodes: usize, virtual_nodes: usize) -> f64 {
     ((n - 1.0) / (n * v + 1.0)).sqrt()
 }
 
-/// The interval that contains a node's share of a ring with this `confidence` (such as 0.99), as
-/// multiples of the fair share. Its ends are quantiles of Beta(V, (n - 1) V) times n, for n nodes
-/// with V virtual nodes each.
-///
-/// # Panics
-/// If there are no nodes or no virtual nodes, or if the confidence is not between 0 and 1.
-#[track_caller]
-pub fn ring_share_interval(nodes: usize, virtual_nodes: usize, confidence: f64) -> (f64, f64) {
-    const PLACE: &str = "ring_share_interval";
-    let (n, v) = counts(PLACE, nodes, virtual_nodes);
-    assert!(
-        confidence > 0.0 && confidence < 1.0,
-        "{PLACE}: the confidence must be between 0 and 1, but it is {confidence}; for 99 % give 0.99"
-    );
-    let Ok(share) = Beta::new(v, (n - 1.0) * v) else {
-        return (1.0, 1.0); // a single node has all keys
-    };
-    let out = (1.0 - confidence) / 2.0;
-    (n * quantile(&share, out), n * quantile(&share, 1.0 - out))
-}
-
-/// Finds the quantile by bisection, to full precision. The method of the statistics crate stops at eight digits.
-fn quantile(share: &Beta, p: f64) -> f64 {
-    Bracket::new(0.0, 1.0).bisect(80, |x| share.cdf(x) < p).high
-}
-
 #[track_caller]
 fn counts(place: &str, nodes: usize, virtual_nodes: usize) -> (f64, f64) {
     assert!(
@@ -180,27 +152,16 @@ fn counts(place: &str, nodes: usize, virtual_nodes: usize) -> (f64, f64) {
 mod tests {
     use super::*;
 
-    /// Compares with the table of Lamping and Veach (2014) for 1,000 buckets. Each row has the points per bucket, the
-    /// measured deviation, and the 99 % interval as the authors round it.
+    /// Compares with the table of Lamping and Veach (2014) for 1,000 buckets. Each row has the points per bucket and the
+    /// measured deviation.
     #[test]
     fn the_ring_is_as_uneven_as_published() {
-        let table = [
-            (1, 0.997_906_0, (0.005, 5.25)),
-            (10, 0.315_181_0, (0.37, 1.98)),
-            (100, 0.099_699_6, (0.76, 1.28)),
-            (1000, 0.031_572_3, (0.92, 1.09)),
-        ];
-        for (points, deviation, (low, high)) in table {
+        let table = [(1, 0.997_906_0), (10, 0.315_181_0), (100, 0.099_699_6), (1000, 0.031_572_3)];
+        for (points, deviation) in table {
             let ours = ring_deviation(1000, points);
             assert!((ours / deviation - 1.0).abs() < 0.003, "{points}: {ours}");
-            let interval = ring_share_interval(1000, points, 0.99);
-            assert!((interval.0 - low).abs() < 0.01, "{points}: {interval:?}");
-            assert!((interval.1 / high - 1.0).abs() < 0.011, "{points}: {interval:?}");
         }
-        assert_eq!((ring_deviation(1, 5), ring_share_interval(1, 5, 0.9)), (0.0, (1.0, 1.0)));
-        // With two nodes of one point each, a node's arc is uniformly distributed.
-        let (low, high) = ring_share_interval(2, 1, 0.9);
-        assert!((low - 0.1).abs() < 1e-12 && (high - 1.9).abs() < 1e-12, "{low} {high}");
+        assert_eq!(ring_deviation(1, 5), 0.0);
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! Where data is stored: placement on nodes, hot keys, resharding, caches, Bloom filters, Merkle
-//! trees and replication.
+//! Where data is stored: placement on nodes, hot keys, resharding, caches, Bloom filters and
+//! Merkle trees.
 
 mod bloom;
 mod cache;
@@ -8,8 +8,6 @@ mod hot;
 mod lookup;
 mod measure;
 mod merkle;
-#[path = "../earlier/placement/replication.rs"]
-mod replication;
 mod resharding;
 mod ring;
 mod scheme;
@@ -19,10 +17,9 @@ pub use bloom::{BloomFilter, CountMin};
 pub use cache::{Cache, Replay};
 pub use hash::{Key, stable_hash};
 pub use hot::{HotKeys, HotShard};
-pub use measure::{Moves, Spread, ring_deviation, ring_share_interval};
+pub use measure::{Moves, Spread, ring_deviation};
 pub use merkle::{Compared, Exchange, MerkleTree, Repair};
 pub use pillars_core::popularity::Popularity;
 pub use pillars_core::theory::NoFormula;
-pub use replication::{Replication, WriteTheory, Writes};
 pub use resharding::{Move, Resharding};
 pub use scheme::Placement;

@@ -19,11 +19,13 @@ type Held = (Version, Option<i64>);
 /// does not answer. Compare-and-set is refused.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_state::protocols::*;
 /// # use pillars_tools::cluster::*;
-/// let found = Scenario::nodes(3).crash(2, 300.0..700.0).survey(Abd::new, 10);
+/// let crash = Scenario::nodes(3).crash(2, 300.0..700.0);
+/// let found = System::of(3, Abd::new).simulate(&crash, Trials::runs(10));
 /// assert_eq!(found.linearizable().mean, 1.0);
-/// assert!(found.availability(&[0, 1]).mean > 0.99); // two of three are a majority
 /// ```
 ///
 /// `System::of(3, Abd::new)` lets you model check it, play against it, and run it in real

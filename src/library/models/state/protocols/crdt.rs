@@ -25,9 +25,12 @@ pub(super) type Parts = BTreeMap<u64, (i64, i64)>;
 /// taking the larger total of each node.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_state::protocols::*;
 /// # use pillars_tools::cluster::*;
-/// let apart = Scenario::nodes(3).isolate(0, 300.0..700.0).survey(PnCounter::new, 10);
+/// let cut = Scenario::nodes(3).isolate(0, 300.0..700.0);
+/// let apart = System::of(3, PnCounter::new).simulate(&cut, Trials::runs(10));
 /// assert_eq!((apart.lost().mean, apart.converged().mean), (0.0, 1.0));
 /// ```
 #[derive(Clone, Debug, Default)]
@@ -132,9 +135,12 @@ impl SetState {
 /// another removes it, the element stays in the set.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_state::protocols::*;
 /// # use pillars_tools::cluster::*;
-/// let apart = Scenario::nodes(3).isolate(0, 300.0..700.0).survey(OrSet::new, 10);
+/// let cut = Scenario::nodes(3).isolate(0, 300.0..700.0);
+/// let apart = System::of(3, OrSet::new).simulate(&cut, Trials::runs(10));
 /// assert_eq!((apart.lost().mean, apart.converged().mean), (0.0, 1.0));
 /// ```
 #[derive(Clone, Debug, Default)]

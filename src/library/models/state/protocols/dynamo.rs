@@ -15,11 +15,13 @@ use std::fmt;
 /// version wins. Compare-and-set is refused.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_state::protocols::*;
 /// # use pillars_tools::cluster::*;
 /// let lossy = Scenario::nodes(5).loss(0.05);
-/// let eventual = lossy.survey(|_| Dynamo::new(3, 1, 1), 20); // N, R, W
-/// let strict = lossy.survey(|_| Dynamo::new(3, 2, 2), 20);
+/// let eventual = System::of(5, |_| Dynamo::new(3, 1, 1)).simulate(&lossy, Trials::runs(20)); // N, R, W
+/// let strict = System::of(5, |_| Dynamo::new(3, 2, 2)).simulate(&lossy, Trials::runs(20));
 /// assert!(eventual.stale_reads().mean > strict.stale_reads().mean);
 /// ```
 #[derive(Clone, Debug)]

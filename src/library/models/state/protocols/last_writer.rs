@@ -15,11 +15,13 @@ use std::collections::BTreeMap;
 /// is refused.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_state::protocols::*;
 /// # use pillars_tools::cluster::*;
-/// let apart = Scenario::nodes(3).isolate(0, 300.0..700.0).survey(LastWriterWins::new, 10);
-/// assert_eq!(apart.availability(&[0]).mean, 1.0); // available, also when isolated
-/// assert!(apart.linearizable().mean < 1.0); // but not linearizable
+/// let cut = Scenario::nodes(3).isolate(0, 300.0..700.0);
+/// let apart = System::of(3, LastWriterWins::new).simulate(&cut, Trials::runs(10));
+/// assert!(apart.linearizable().mean < 1.0); // node 0 goes on answering while it is cut off
 /// ```
 #[derive(Clone, Debug)]
 pub struct LastWriterWins {

@@ -14,8 +14,5 @@ pub use dynamo::{Dynamo, DynamoMessage};
 pub use last_writer::{LastWriterWins, LwwMessage};
 pub use multi_value::{MultiValue, MultiValueRegister};
 
-#[doc(hidden)]
-pub use crate::aliases::in_protocols::*;
-
 #[cfg(test)]
 mod tests;

@@ -49,9 +49,12 @@ impl MultiValue {
 /// values, and the next write replaces them. It needs no clocks. Compare-and-set is refused.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_state::protocols::*;
 /// # use pillars_tools::cluster::*;
-/// let apart = Scenario::nodes(3).isolate(0, 300.0..700.0).survey(MultiValueRegister::new, 10);
+/// let cut = Scenario::nodes(3).isolate(0, 300.0..700.0);
+/// let apart = System::of(3, MultiValueRegister::new).simulate(&cut, Trials::runs(10));
 /// assert_eq!((apart.lost().mean, apart.converged().mean), (0.0, 1.0));
 /// ```
 #[derive(Clone, Debug, Default)]

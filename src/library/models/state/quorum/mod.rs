@@ -1,5 +1,5 @@
 //! Quorum systems: which sets of nodes may answer reads and writes, how many failures they survive,
-//! how much load they carry, and which system is best for given nodes.
+//! and how much load they carry.
 //!
 //! A quorum system is written as an expression: `a * b + c * d` means "a and b, or c and d". The
 //! expressions and the linear programs are those of Whittaker, Charapko, Hellerstein, Howard and
@@ -17,8 +17,6 @@ pub mod node;
 mod optimum;
 mod plane;
 pub mod quorums;
-#[path = "../earlier/quorum/search.rs"]
-pub mod search;
 mod sets;
 mod simplex;
 pub mod strategy;
@@ -32,6 +30,5 @@ pub use error::QuorumError;
 pub use goal::{Goal, ReadFraction};
 pub use node::Node;
 pub use quorums::{Quorum, Quorums, choose, majority, votes};
-pub use search::{Found, QuorumSearch};
 pub use strategy::Strategy;
 pub use system::{Meeting, QuorumSystem};

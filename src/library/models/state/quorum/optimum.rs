@@ -11,50 +11,30 @@ use super::node::Node;
 use super::sets::{Set, members};
 use super::simplex::{TINY, Tableau};
 
-/// The optimal weights of the read and of the write quorums, and the dual prices that prove them optimal.
-pub(super) struct Optimum {
-    pub weights: [Vec<(Set, f64)>; 2],
-    pub prices: Prices,
-}
-
 /// A limit that no strategy can keep: its index in the goal, and the lowest value that can be reached.
 pub(super) struct Missed {
     pub limit: usize,
     pub least: f64,
 }
 
-/// The dual prices of a solution: the price of each node and of latency, for reads and for writes, and a constant term.
-/// For any system of the same nodes, its cheapest quorums at these prices give a lower bound on its optimum under the
-/// same goal (weak duality).
-#[derive(Clone)]
-pub(super) struct Prices {
+/// The dual prices of a solution: the price of each node and of latency, for reads and for writes.
+struct Prices {
     nodes: [Vec<f64>; 2],
     latency: [f64; 2],
-    constant: f64,
-    unit: f64,
 }
 
-impl Prices {
-    /// A lower bound on the value of every strategy over these families.
-    pub fn bound(&self, families: &[Family; 2]) -> f64 {
-        let cheapest =
-            |side: usize| families[side].cheapest(&self.nodes[side], self.latency[side]).0;
-        (self.constant + cheapest(0) + cheapest(1)) / self.unit
-    }
-}
-
-/// The best strategy over families of read and of write quorums.
+/// The optimal weights of the read and of the write quorums.
 pub(super) fn optimum(
     nodes: &[Node],
     families: &[Family; 2],
     goal: &Goal,
-) -> Result<Optimum, Missed> {
+) -> Result<[Vec<(Set, f64)>; 2], Missed> {
     let mut program = Program::new(nodes, families, goal);
     for limit in 0..goal.limits.len() {
         program.reach(limit)?;
     }
     program.minimise(goal.metric, None);
-    Ok(Optimum { weights: program.weights(), prices: program.prices(goal.metric) })
+    Ok(program.weights())
 }
 
 struct Program<'a> {
@@ -219,12 +199,8 @@ impl<'a> Program<'a> {
                 }
             }
         }
-        let limits = self.goal.limits.iter().enumerate();
-        let constant: f64 = limits
-            .map(|(i, (of, most))| -price(self.limits + i) * most * self.units[*of as usize])
-            .sum();
         let latency = self.shares.map(|share| latency * share);
-        Prices { nodes, latency, constant, unit: self.units[metric as usize] }
+        Prices { nodes, latency }
     }
 
     /// The weights of the quorums that are used. On each side they sum to 1, except for rounding.

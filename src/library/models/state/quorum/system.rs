@@ -4,7 +4,7 @@ use super::error::QuorumError;
 use super::family::{self, Family};
 use super::goal::{Goal, Metric, ReadFraction};
 use super::node::Node;
-use super::optimum::{Optimum, optimum};
+use super::optimum::optimum;
 use super::quorums::{Quorum, Quorums, nodes_of};
 use super::sets::{Set, sum_over};
 use super::strategy::Strategy;
@@ -218,7 +218,7 @@ impl QuorumSystem {
         let families = [family(0)?, family(1)?];
         let best = |goal: &Goal| optimum(&self.nodes, &families, goal);
         match best(goal) {
-            Ok(Optimum { weights, .. }) => Ok(Strategy::new(self.clone(), weights)),
+            Ok(weights) => Ok(Strategy::new(self.clone(), weights)),
             Err(missed) => {
                 let (metric, limit) = goal.limits[missed.limit];
                 // Find out whether this limit is impossible by itself, or only together with the earlier limits.

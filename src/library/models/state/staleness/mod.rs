@@ -9,7 +9,6 @@
 
 mod exact;
 pub mod pbs;
-pub mod published;
 mod sampler;
 pub mod scan;
 pub mod simulate;
@@ -18,7 +17,6 @@ pub mod wars;
 pub use latency::Latency;
 pub use pbs::{Configuration, Pbs};
 pub use pillars_core::latency;
-pub use published::Published;
 pub use scan::FirstPassage;
 pub use simulate::PbsRun;
 pub use wars::Wars;

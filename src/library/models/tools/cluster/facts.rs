@@ -5,7 +5,6 @@ use super::outcome::{Asked, Outcome};
 use super::property::Broken;
 use super::spread::Spread;
 use crate::consistency::{Operation, Specification};
-use pillars_core::traffic::Occupancy;
 use std::collections::BTreeMap;
 
 /// The measures of one run that do not depend on the type of its object.
@@ -25,15 +24,12 @@ pub struct Facts {
     pub(super) broken: Option<(u64, Broken)>,
     /// The number of messages sent before the final reads, and the number of the clients' requests.
     pub(super) messages: (u64, usize),
-    /// The occupancy of each disk, if some node has synced.
-    pub(super) disks: Vec<Occupancy>,
 }
 
 /// A request, as its client has seen it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Timed {
     pub asked: Asked,
-    pub client: usize,
     pub sent: f64,
     /// The time until the response, the refusal or the timeout.
     pub waited: f64,
@@ -50,7 +46,6 @@ impl Facts {
     ) -> Self {
         let timed = |(it, asked): (&Operation<O::Call, O::Reply>, &Asked)| Timed {
             asked: *asked,
-            client: it.process,
             sent: it.invoked,
             waited: if it.end.is_some() { it.ended - it.invoked } else { 0.0 },
             is_answered: it.reply().is_some(),
@@ -66,7 +61,6 @@ impl Facts {
             is_read_early: course.is_unsettled && !converged && run.broken.is_none(),
             broken: run.broken.clone().map(|broken| (run.run, broken)),
             messages: (course.client_messages, course.client_attempts - course.repeats.len()),
-            disks: course.disks.clone(),
         }
     }
 }

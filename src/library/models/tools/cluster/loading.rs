@@ -55,7 +55,7 @@ impl Scenario {
     /// whole retry. With 0.1, retries add at most 10 % to the load in the long run.
     ///
     /// The budget begins with ten retries. It saves up to ten, or what one request adds if that is
-    /// more. `RetryStorm::budget` and `Tier::budget` follow the same rule.
+    /// more. `RetryStorm::budget` follows the same rule.
     ///
     /// # Panics
     /// If the number is negative or not finite.

@@ -44,7 +44,6 @@ mod redrawn;
 mod registers;
 mod replay;
 mod replica;
-mod requests;
 mod responses;
 mod results;
 mod run;

@@ -42,7 +42,7 @@ pub struct Outcome<O: Specification> {
     /// The first safety property of the protocol that was violated, if any. The run ends there,
     /// unless a read has invented a value under `Consistency::Eventual`.
     pub broken: Option<Broken>,
-    /// The replicas' logs at each change, if the run was traced (`Scenario::trace`).
+    /// The replicas' logs at each change, if the run was traced (`System::trace`).
     pub logs: Vec<LogChange>,
     pub(crate) watched: Watched,
     pub(crate) recording: Option<Unprinted<Arc<Recording>>>,
@@ -82,7 +82,7 @@ impl<T> fmt::Debug for Unprinted<T> {
 
 impl<O: Specification> Outcome<O> {
     /// The log of each replica at `time`, in milliseconds. Only a traced run has logs
-    /// (`Scenario::trace`).
+    /// (`System::trace`).
     ///
     /// To count the changes of leader in Raft, count the different terms in one node's log, because each
     /// new leader writes entries with a new term.

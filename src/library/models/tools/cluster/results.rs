@@ -1,10 +1,8 @@
 //! The results of many runs of one scenario.
 
-use super::bottleneck::overloaded_disk;
 use super::facts::Facts;
 use super::outcome::Outcome;
 use super::property::Broken;
-use super::requests::Requests;
 use super::scenario::Scenario;
 use super::spread::Spread;
 use super::unpacking::Runs;
@@ -160,17 +158,6 @@ impl Measured {
         (!self.scenario.has_group_commit).then(|| self.scenario.disk.mean())
     }
 
-    /// The requests to some nodes during the faults. It raises the doubt about an overloaded disk.
-    fn requests_in_trouble<'a>(&self, nodes: &'a [usize]) -> Requests<'a> {
-        let (periods, until) = (self.troubled(), self.scenario.until);
-        let last = periods.iter().rev().find(|it| it.start < until);
-        if let (Some(sync), Some(last)) = (self.serial_sync_time(), last) {
-            let disks: Vec<_> = self.facts.iter().map(|run| &run.disks[..]).collect();
-            overloaded_disk(&disks, sync, &(last.start..last.end.min(until))).inspect(Doubt::raise);
-        }
-        Requests::of(&self.scenario, &self.facts, nodes, periods)
-    }
-
     /// For each run, whether its history is linearizable. The history of a run that violated a
     /// safety property ends there.
     pub fn verdicts(&self) -> &[Verdict] {
@@ -223,50 +210,6 @@ impl Measured {
             Verdict::Unknown { .. } => None,
             verdict => Some(verdict.is_linearizable()),
         })
-    }
-
-    /// The share of requests to these nodes that were answered before the client's timeout, from 0
-    /// to 1, over all runs. Only requests that were sent during a fault count, or all requests if
-    /// the scenario has no faults.
-    ///
-    /// An earlier form, succeeded by `results.nodes(&[0]).during(period).share("answered")`, which counts
-    /// the period that you choose. It also sees an outage that lasts longer than its fault.
-    ///
-    /// # Panics
-    /// If there is no such node, or if these nodes received no such request in any run.
-    #[track_caller]
-    pub fn availability(&self, nodes: &[usize]) -> Estimate {
-        self.check("ScenarioResults::availability", nodes);
-        let requests = self.requests_in_trouble(nodes);
-        assert!(
-            !requests.is_empty(),
-            "ScenarioResults::availability: nobody asked at these nodes in that time; let the clients run \
-             longer or wait for less time, or ask at other nodes"
-        );
-        requests.availability()
-    }
-
-    /// The `p`-quantile of the response times at these nodes, in milliseconds: `latency(&[0], 0.99)` is the time within
-    /// which 99 % of the requests got a response, or infinity if more than 1 % got none. All runs are pooled. Only requests that were sent during a fault count,
-    /// or all requests if the scenario has no faults.
-    ///
-    /// An earlier form, succeeded by `results.latency_quantile(0.99)`. To measure only some requests, put
-    /// `nodes(&[0])` or `during(period)` before that call.
-    ///
-    /// # Panics
-    /// If there is no such node, if `p` is not at least 0 and below 1, or if these nodes received no
-    /// such request.
-    #[track_caller]
-    pub fn latency(&self, nodes: &[usize], p: f64) -> Estimate {
-        const PLACE: &str = "ScenarioResults::latency";
-        self.check(PLACE, nodes);
-        fraction(PLACE, p);
-        let requests = self.requests_in_trouble(nodes);
-        assert!(
-            !requests.is_empty(),
-            "{PLACE}: nobody asked at these nodes in that time; let the clients run longer, or ask at other nodes"
-        );
-        requests.latency(p)
     }
 
     /// The share of the clients' answered reads that were stale, from 0 to 1, over all runs. A read
@@ -460,14 +403,6 @@ impl Measured {
     /// Whether the scenario has faults.
     pub fn has_faults(&self) -> bool {
         self.scenario.troubled().is_some()
-    }
-
-    #[track_caller]
-    fn check(&self, place: &str, nodes: &[usize]) {
-        let count = self.scenario.nodes;
-        if let Some(node) = nodes.iter().find(|node| **node >= count) {
-            panic!("{place}: there are {count} nodes, numbered from 0, but node {node} is named");
-        }
     }
 
     #[track_caller]

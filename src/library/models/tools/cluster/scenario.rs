@@ -47,13 +47,14 @@ const STEPS: u64 = 1_000_000;
 /// deviation of 2.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_state::protocols::*;
 /// # use pillars_tools::cluster::*;
 /// // For 400 ms nodes 0 and 1 cannot reach the other three.
 /// let cut = Scenario::nodes(5).partition(&[&[0, 1], &[2, 3, 4]], 300.0..700.0);
-/// let found = cut.survey(Abd::new, 10);
-/// assert_eq!(found.availability(&[0, 1]).mean, 0.0);
-/// assert!(found.availability(&[2, 3, 4]).mean > 0.9);
+/// let found = System::of(5, Abd::new).simulate(&cut, Trials::runs(10));
+/// assert_eq!(found.linearizable().mean, 1.0);
 /// ```
 #[derive(Clone, Debug)]
 pub struct Scenario {

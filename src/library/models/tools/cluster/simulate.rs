@@ -33,8 +33,7 @@ impl Scenario {
     /// Carries out `runs` runs with different random numbers, and checks and measures them.
     /// `replica(k)` makes the replica of node k.
     ///
-    /// An earlier form, succeeded by `System::of(3, Raft::new).simulate(&scenario, trials)`, which runs your
-    /// own actors too.
+    /// It is short for `System::of(3, Raft::new).simulate(&scenario, trials)` with the scenario's seed.
     ///
     /// # Panics
     /// If there are fewer than 2 runs.

@@ -10,13 +10,14 @@ use std::cmp::Reverse;
 use std::ops::Range;
 
 /// The data of a space-time diagram: processes, their events, and the messages between them.
-/// `Scenario::trace` records one from a run, with times in milliseconds. A cell draws it with
+/// `System::trace` records one from a run, with times in milliseconds. A cell draws it with
 /// `SpaceTimeDiagram`.
 ///
 /// ```
+/// # use pillars_tools::actor::System;
 /// # use pillars_state::protocols::*;
 /// # use pillars_tools::cluster::*;
-/// let (_, drawn) = Scenario::nodes(3).trace(Abd::new, 0);
+/// let (_, drawn) = System::of(3, Abd::new).trace(&Scenario::nodes(3), 0);
 /// assert_eq!(drawn.processes.len(), 3);
 /// let start = drawn.during(0.0, 50.0); // the first 50 ms alone
 /// assert!(start.messages.len() < drawn.messages.len());
@@ -82,9 +83,11 @@ impl SpaceTime {
     /// become messages.
     ///
     /// ```
+    /// # use pillars_tools::actor::System;
     /// # use pillars_state::protocols::Abd;
     /// # use pillars_tools::cluster::Scenario;
-    /// let (outcome, run) = Scenario::nodes(3).clients(1).until(50.0).trace(Abd::new, 0);
+    /// let short = Scenario::nodes(3).clients(1).until(50.0);
+    /// let (outcome, run) = System::of(3, Abd::new).trace(&short, 0);
     /// assert_eq!(run.with_clients(&outcome).processes[3], "client of node 0");
     /// ```
     pub fn with_clients<O: Workload>(self, outcome: &Outcome<O>) -> Self {

@@ -53,9 +53,9 @@ pub struct Finding<S, A> {
 ///
 /// ```
 /// # use pillars_tools::model_check::ModelChecker;
-/// # use pillars_truth::paxos::PaxosSpec;
-/// let spec = PaxosSpec::new(3, 2, 2);
-/// let found = ModelChecker::of(&spec).sometimes("decided", |state| !spec.chosen(state).is_empty()).run();
+/// # use pillars_truth::raft::RaftSpec;
+/// let spec = RaftSpec::new(3, 1, 1);
+/// let found = ModelChecker::of(&spec).sometimes("committed", |state| state.committed() > 0).run();
 /// let evidence = &found.findings.last().unwrap().found;
 /// assert!(matches!(evidence, pillars_tools::model_check::Found::Example(_)));
 /// ```

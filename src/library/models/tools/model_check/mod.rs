@@ -32,30 +32,20 @@ mod diagram;
 mod explored;
 mod happening;
 mod model;
-#[path = "../earlier/model_check/network.rs"]
-mod network;
 #[doc(hidden)]
 pub mod promises;
-#[path = "../earlier/model_check/protocol.rs"]
-mod protocol;
 #[doc(hidden)]
 pub mod rule_search;
 mod search;
-#[doc(hidden)]
-pub mod state_space;
 pub(crate) mod tree;
 
 pub use condition::{Condition, Demand};
 pub use explored::{Explored, Finding, Found, Path, Verdict};
 pub use happening::Happening;
 pub use model::{Model, PathOf};
-pub use network::{Global, GlobalOf, Move, Network};
-pub use protocol::{Envelope, Protocol, Sends};
 pub use search::ModelChecker;
 
 #[doc(hidden)]
 pub use model::explored_here;
-#[doc(hidden)]
-pub use protocol::network_explored_here;
 #[doc(hidden)]
 pub use search::explored;

@@ -16,9 +16,9 @@ const BATCH: usize = 1024;
 ///
 /// ```
 /// # use pillars_tools::model_check::ModelChecker;
-/// # use pillars_truth::paxos::PaxosSpec;
-/// let spec = PaxosSpec::new(3, 2, 2);
-/// let found = ModelChecker::of(&spec).always("one value", |state| spec.chosen(state).len() <= 1).run();
+/// # use pillars_truth::raft::RaftSpec;
+/// let spec = RaftSpec::new(3, 1, 1);
+/// let found = ModelChecker::of(&spec).always("one entry", |state| state.committed() <= 1).run();
 /// assert!(found.holds());
 /// println!("{found}"); // the number of states and steps, and the verdict
 /// ```

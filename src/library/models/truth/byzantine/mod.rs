@@ -8,8 +8,5 @@ mod pbft;
 pub use confirmations::{
     confirmations_needed, double_spend, double_spend_poisson, simulate_double_spend,
 };
-pub use oral::{OralMessages, OralVerdict, oral_messages};
+pub use oral::{OralMessages, OralVerdict};
 pub use pbft::{Baggage, ByzantineFault, Certificate, Pbft, PbftMessage, pbft_messages};
-
-#[doc(hidden)]
-pub use crate::aliases::in_byzantine::*;

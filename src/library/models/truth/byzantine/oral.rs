@@ -49,30 +49,6 @@ impl OralVerdict {
     }
 }
 
-/// Returns the number of messages that OM(m) sends among `generals` generals, where m is `rounds`:
-/// (n - 1) + (n - 1)(n - 2) + …, with m + 1 terms.
-///
-/// # Panics
-/// If the number is greater than 1.8e19 (`u64::MAX`). With 3 m + 1 generals this happens from m =
-/// 12 on.
-#[track_caller]
-pub fn oral_messages(generals: usize, rounds: usize) -> u64 {
-    let (mut all, mut term) = (0u64, 1u64);
-    for round in 0..=rounds {
-        let others = (generals as u64).saturating_sub(round as u64 + 1);
-        let next = term.checked_mul(others).and_then(|next| Some((next, all.checked_add(next)?)));
-        let Some(sums) = next else {
-            panic!(
-                "oral_messages: {generals} generals send more than 1.8e19 messages in {} rounds, \
-                 which is too many to count; use fewer generals or rounds",
-                rounds + 1
-            )
-        };
-        (term, all) = sums;
-    }
-    all
-}
-
 impl OralMessages {
     /// Creates the algorithm for `generals` generals, who tell each other what they were told for
     /// `rounds` rounds. It is designed to tolerate as many traitors as there are rounds.

@@ -1,8 +1,10 @@
 //! The cost of a commit without failures: messages, delays and disk writes, counted on a run of the
 //! protocol in which every message takes one unit of time.
 
-use super::spec::check_count;
 use std::collections::BTreeSet;
+
+/// The most resource managers.
+const MOST: usize = 10;
 
 /// The cost of committing one transaction if nothing fails.
 ///
@@ -145,7 +147,10 @@ impl CommitCost {
 
     #[track_caller]
     fn of(place: &str, rms: usize, failures: usize, tells_rms: bool, is_together: bool) -> Self {
-        check_count(place, rms);
+        assert!(
+            (1..=MOST).contains(&rms),
+            "{place}: there must be from 1 to {MOST} resource managers, but there are {rms}"
+        );
         assert!(
             failures < rms,
             "{place}: tolerating {failures} failures takes {} acceptors, but there are only {rms} \

@@ -2,13 +2,30 @@
 //! Paxos decides whether it has prepared. As in the paper's specification, the messages form a set
 //! that only grows, and any node can lead a higher ballot.
 
-use super::spec::{Rm, check_count, is_consistent};
 use pillars_tools::model_check::{Condition, Model, explored_here};
 
 /// The most pairs of a resource manager and an acceptor.
 const PAIRS: usize = 12;
 /// The most resource managers.
 const MOST: usize = 4;
+
+/// The state of a resource manager, which is a participant of the transaction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Rm {
+    /// It is still working, and may abort on its own.
+    Working,
+    /// It has promised to follow the decision, and can no longer abort on its own.
+    Prepared,
+    /// It has committed.
+    Committed,
+    /// It has aborted.
+    Aborted,
+}
+
+/// Returns whether no resource manager has committed while another one has aborted.
+pub fn is_consistent(rms: &[Rm]) -> bool {
+    !(rms.contains(&Rm::Committed) && rms.contains(&Rm::Aborted))
+}
 
 /// The specification of Paxos commit, as a model for a `ModelChecker`: two-phase commit whose
 /// coordinator is replicated, so that no single crash blocks it.
@@ -110,11 +127,10 @@ impl PaxosCommitSpec {
     #[track_caller]
     pub fn new(rms: usize, acceptors: usize, ballots: usize) -> Self {
         const PLACE: &str = "PaxosCommitSpec::new";
-        check_count(PLACE, rms);
         assert!(
-            rms <= MOST && (1..=8).contains(&acceptors) && rms * acceptors <= PAIRS,
-            "{PLACE}: there may be at most {MOST} resource managers and 8 acceptors, and at most \
-             {PAIRS} pairs of the two, but there are {rms} resource managers and {acceptors} \
+            (1..=MOST).contains(&rms) && (1..=8).contains(&acceptors) && rms * acceptors <= PAIRS,
+            "{PLACE}: there must be from 1 to {MOST} resource managers, from 1 to 8 acceptors, and \
+             at most {PAIRS} pairs of the two, but there are {rms} resource managers and {acceptors} \
              acceptors; with more, a search would take too long"
         );
         let quorums = quorums(acceptors, acceptors / 2 + 1);

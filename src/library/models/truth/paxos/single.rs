@@ -3,7 +3,6 @@
 
 use super::agreement::Agreement;
 use super::consensus::{ConsensusCall, ConsensusReply, ConsensusSpec, Decides};
-use super::duels::Sheet;
 use super::flaw::PaxosFlaw;
 use super::learning::Learning;
 use super::validity::Validity;
@@ -16,8 +15,7 @@ use std::fmt;
 /// by the counter first.
 pub type Ballot = (u64, usize);
 
-/// A replica that takes part in a single decision by Paxos, as proposer, acceptor and learner. Use
-/// it with a `Scenario`, or with `duels` to measure how competing proposers decide.
+/// A replica that takes part in a single decision by Paxos, as proposer, acceptor and learner.
 ///
 /// By default a quorum is a majority. A proposer that receives no quorum of responses within 50 ms
 /// begins a new ballot. If it hears of a higher ballot, it gives up its own and waits for a random
@@ -25,12 +23,14 @@ pub type Ballot = (u64, usize);
 /// their memory, so a proposer knows immediately if its own acceptor promises a higher ballot.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_core::sim::Distribution;
 /// # use pillars_tools::cluster::Scenario;
 /// # use pillars_truth::paxos::Paxos;
 /// // Three clients propose different values, and each message takes 2 ms.
 /// let three = Scenario::nodes(3).clients(3).latency(Distribution::deterministic(2.0));
-/// let runs = three.survey(Paxos::new, 10);
+/// let runs = System::of(3, Paxos::new).simulate(&three, Trials::runs(10));
 /// assert_eq!(runs.safe().mean, 1.0); // one value is decided in every run
 /// ```
 ///
@@ -56,7 +56,6 @@ pub struct Paxos {
     waiting: Vec<Request>,
     /// The number of the current timer; earlier ones are ignored.
     timer: u64,
-    sheet: Option<Sheet>,
 }
 
 /// A ballot that a proposer has begun.
@@ -92,7 +91,7 @@ pub enum PaxosMessage {
 encoded! {
     struct Paxos {
         flaw, quorums, patience, back_off, promised, accepted, decided, round, own, attempt, waiting,
-        timer, sheet
+        timer
     }
 }
 encoded! { struct Attempt { ballot, promises, highest, value, accepts } }
@@ -149,7 +148,6 @@ impl Paxos {
             attempt: None,
             waiting: vec![],
             timer: 0,
-            sheet: None,
         }
     }
 
@@ -203,10 +201,6 @@ impl Paxos {
         Self { flaw: Some(flaw), ..self }
     }
 
-    pub(super) fn on(self, sheet: Sheet) -> Self {
-        Self { sheet: Some(sheet), ..self }
-    }
-
     pub(super) fn accepted(&self) -> Option<(Ballot, i64)> {
         self.accepted
     }
@@ -224,16 +218,10 @@ impl Paxos {
         if to == out.node() {
             return self.message(to, message, out);
         }
-        if let Some(sheet) = &self.sheet {
-            sheet.sends(1);
-        }
         out.send(to, message);
     }
 
     fn tell_all(&mut self, message: PaxosMessage, out: &mut Outbox<Self>) {
-        if let Some(sheet) = &self.sheet {
-            sheet.sends(out.nodes() as u64 - 1);
-        }
         out.broadcast(message.clone());
         self.message(out.node(), message, out);
     }
@@ -247,9 +235,6 @@ impl Paxos {
         let ballot = (self.round, out.node());
         let (promises, accepts) = (vec![], vec![]);
         self.attempt = Some(Attempt { ballot, promises, highest: None, value: None, accepts });
-        if let Some(sheet) = &self.sheet {
-            sheet.begins(out.time());
-        }
         self.ring_after(self.patience, out);
         self.tell_all(PaxosMessage::Prepare { ballot }, out);
     }
@@ -373,9 +358,6 @@ impl Replica for Paxos {
             }
             (Accepted { ballot }, _) => {
                 if let Some(value) = self.hears_vote(from, ballot, out.nodes()) {
-                    if let Some(sheet) = &self.sheet {
-                        sheet.decides(out.time(), ballot);
-                    }
                     self.tell_all(Decided { value }, out);
                 }
             }

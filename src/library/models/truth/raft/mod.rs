@@ -4,16 +4,10 @@
 
 mod broken;
 mod clients;
-#[path = "../earlier/raft/elections.rs"]
-mod elections;
-#[path = "../earlier/raft/leases.rs"]
-mod leases;
 mod log;
 mod members;
 mod message;
 pub mod properties;
-#[path = "../earlier/raft/race.rs"]
-mod race;
 mod replica;
 mod replication;
 mod scenarios;
@@ -22,8 +16,6 @@ mod spec;
 mod store;
 mod voting;
 
-pub use elections::{Election, Elections};
-pub use leases::{LeaseRow, Leases};
 pub use log::{ClientCommand, Command, CommandId, Entry};
 pub use members::{Members, Nodes};
 pub use message::RaftMessage;
@@ -31,6 +23,3 @@ pub use replica::Raft;
 pub use scenarios::FaultSchedule;
 pub use spec::{RaftAction, RaftFlaw, RaftSpec, RaftState};
 pub use store::Snapshot;
-
-#[doc(hidden)]
-pub use crate::aliases::in_raft::*;

@@ -33,13 +33,14 @@ use std::sync::Arc;
 /// message, and each is executed once.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_tools::cluster::Scenario;
 /// # use pillars_truth::raft::Raft;
 /// // Node 0 is down for 400 ms, and the other two carry on.
 /// let crash = Scenario::nodes(3).crash(0, 300.0..700.0);
-/// let runs = crash.survey(Raft::new, 10);
+/// let runs = System::of(3, Raft::new).simulate(&crash, Trials::runs(10));
 /// assert_eq!((runs.safe().mean, runs.linearizable().mean), (1.0, 1.0));
-/// assert!(runs.availability(&[1, 2]).mean > 0.5);
 /// ```
 #[derive(Clone, Debug)]
 pub struct Raft {

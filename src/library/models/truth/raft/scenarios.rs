@@ -9,10 +9,12 @@ use pillars_tools::cluster::Scenario;
 /// and a broken replica to compare.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_truth::raft::FaultSchedule;
 /// let faults = FaultSchedule::short_quorums();
-/// assert_eq!(faults.scenario.survey(faults.sound, 20).safe().mean, 1.0);
-/// assert!(faults.scenario.survey(faults.broken, 20).safe().mean < 1.0);
+/// let safe = |raft| System::of(5, raft).simulate(&faults.scenario, Trials::runs(20)).safe().mean;
+/// assert!(safe(faults.sound) == 1.0 && safe(faults.broken) < 1.0);
 /// ```
 #[derive(Clone, Debug)]
 pub struct FaultSchedule {

@@ -19,7 +19,7 @@ impl Diagram {
     ///
     /// ```
     /// # use pillars::prelude::*;
-    /// let (outcome, _) = Scenario::nodes(3).until(400.0).trace(Raft::new, 0);
+    /// let (outcome, _) = System::of(3, Raft::new).trace(&Scenario::nodes(3).until(400.0), 0);
     /// display(Diagram::logs("After 400 ms", &outcome.logs_at(400.0)));
     /// ```
     ///

@@ -57,7 +57,7 @@ pub(crate) const MOST: usize = 500;
 /// ```
 /// # use pillars::prelude::*;
 /// let calm = Scenario::nodes(3).clients(1).latency(Distribution::deterministic(2.0));
-/// let run = calm.until(10.0).settling(1.0).trace(Paxos::new, 0);
+/// let run = System::of(3, Paxos::new).trace(&calm.until(10.0).settling(1.0), 0);
 /// display(Stepper::of("One proposer", &run));
 /// ```
 #[derive(Clone, Debug)]
@@ -102,7 +102,7 @@ impl<O: Specification> Recorded for (Outcome<O>, SpaceTime) {
 }
 
 impl Stepper {
-    /// Shows a `Replay`, or a simulated run as `System::trace` and `Scenario::trace` return it.
+    /// Shows a `Replay`, or a simulated run as `System::trace` returns it.
     pub fn of(title: &str, run: &dyn Recorded) -> Self {
         Self { title: title.to_owned(), ..run.stepper() }
     }

@@ -38,25 +38,10 @@ impl OverTime {
     /// If `p` is not at least 0 and below 1, or if there is no request or only one run.
     #[track_caller]
     pub fn latency_quantile(&self, p: f64) -> Estimate {
-        self.quantile("latency_quantile", p)
-    }
-
-    /// The `p`-quantile of the latency, in milliseconds. All runs are pooled.
-    ///
-    /// An earlier form, succeeded by [`OverTime::latency_quantile`], which the results of `simulate` have too.
-    ///
-    /// # Panics
-    /// If `p` is not at least 0 and below 1, or if there is no request or only one run.
-    #[track_caller]
-    pub fn latency(&self, p: f64) -> Estimate {
-        self.quantile("OverTime::latency", p)
-    }
-
-    #[track_caller]
-    fn quantile(&self, place: &str, p: f64) -> Estimate {
-        fraction(place, p);
-        self.check_runs(place);
-        let demand = self.checked_demand(place);
+        const PLACE: &str = "latency_quantile";
+        fraction(PLACE, p);
+        self.check_runs(PLACE);
+        let demand = self.checked_demand(PLACE);
         let latency = traffic::latency_quantile(&demand, p);
         if latency.mean.is_finite() {
             self.check_latencies(&demand, &latency, p);

@@ -128,6 +128,21 @@ pub trait Measures {
         other: &ScenarioResults<P>,
         measure: impl Fn(&OverTime) -> Estimate,
     ) -> Estimate;
+
+    /// Short for `nodes(nodes).during(faults).share("answered")`. Only requests that were sent during a fault count, or
+    /// all requests if the scenario has no faults. So it misses an outage that lasts longer than its fault.
+    ///
+    /// # Panics
+    /// If there is no such node, or no such request.
+    #[track_caller]
+    fn availability(&self, nodes: &[usize]) -> Estimate;
+
+    /// Short for `nodes(nodes).during(faults).latency_quantile(p)`, with the same requests as [`Measures::availability`].
+    ///
+    /// # Panics
+    /// If there is no such node or no such request, or if `p` is not at least 0 and below 1.
+    #[track_caller]
+    fn latency(&self, nodes: &[usize], p: f64) -> Estimate;
 }
 
 impl<O: Workload> Measures for ScenarioResults<O> {
@@ -185,5 +200,13 @@ impl<O: Workload> Measures for ScenarioResults<O> {
         measure: impl Fn(&OverTime) -> Estimate,
     ) -> Estimate {
         OverTime::selectable(self).minus(&OverTime::selectable(other), measure)
+    }
+
+    fn availability(&self, nodes: &[usize]) -> Estimate {
+        OverTime::during_faults(self).nodes(nodes).share("answered")
+    }
+
+    fn latency(&self, nodes: &[usize], p: f64) -> Estimate {
+        OverTime::during_faults(self).nodes(nodes).latency_quantile(p)
     }
 }

@@ -73,6 +73,8 @@ pub struct OverTime {
     serial_sync_time: Option<f64>,
     step: f64,
     during: Range<f64>,
+    /// The parts of `during` whose requests count, if not all do.
+    periods: Option<Vec<Range<f64>>>,
     call: Option<String>,
     /// Whether only the requests that got a response are selected.
     is_answered_only: bool,
@@ -107,6 +109,7 @@ impl OverTime {
             serial_sync_time: None,
             step,
             during: from..until,
+            periods: None,
             call: None,
             is_answered_only: false,
             nodes: vec![true; runs.iter().map(|run| run.nodes).max().unwrap_or(0)],
@@ -250,7 +253,12 @@ impl OverTime {
     }
 
     fn is_selected_request(&self, attempt: &Attempt) -> bool {
-        self.is_selected_at_any_time(attempt) && self.during.contains(&self.time_of(attempt))
+        let time = self.time_of(attempt);
+        self.is_selected_at_any_time(attempt) && self.periods().iter().any(|it| it.contains(&time))
+    }
+
+    fn periods(&self) -> &[Range<f64>] {
+        self.periods.as_deref().unwrap_or(std::slice::from_ref(&self.during))
     }
 
     fn is_selected_at_any_time(&self, attempt: &Attempt) -> bool {
@@ -270,7 +278,7 @@ impl OverTime {
         }
         let is_selected =
             |it: &Attempt| self.is_selected_call(run, it) && self.is_selected_at_any_time(it);
-        run.requests(std::slice::from_ref(&self.during), &is_selected)
+        run.requests(self.periods(), &is_selected)
     }
 
     /// What a client would have sent is known only in retrospect, and is no response.

@@ -4,7 +4,6 @@ use super::OverTime;
 use crate::table::Table;
 use crate::tools::cluster::{ScenarioResults, Workload};
 use pillars_core::doubt::{Doubt, with_doubts};
-use std::sync::Arc;
 
 /// The measures of all requests of some results. A measure is missing if too few requests were made or answered.
 pub(crate) struct Overview {
@@ -32,19 +31,14 @@ impl Overview {
         }
     }
 
-    /// Adds the column for the availability to a table that has a row for each overview.
-    pub fn add_availability(table: Table, rows: &[Self]) -> Table {
-        add_column(table, "availability", rows.iter().map(|it| it.availability).collect())
+    /// Adds a column for each measure that is not missing to a table of one row.
+    pub fn added_to(&self, table: Table) -> Table {
+        let columns = [
+            ("availability", self.availability),
+            ("median latency (ms)", self.median),
+            ("p99 latency (ms)", self.p99),
+        ];
+        let present = columns.into_iter().filter_map(|(name, value)| Some((name, value?)));
+        present.fold(table, |table, (name, value)| table.numbers(name, &[value]))
     }
-
-    /// Adds the columns for the latency.
-    pub fn add_latency(table: Table, rows: &[Self]) -> Table {
-        let table =
-            add_column(table, "median latency (ms)", rows.iter().map(|it| it.median).collect());
-        add_column(table, "p99 latency (ms)", rows.iter().map(|it| it.p99).collect())
-    }
-}
-
-fn add_column(table: Table, name: &str, values: Vec<Option<f64>>) -> Table {
-    if values.iter().all(Option::is_none) { table } else { table.with(name, Arc::new(values)) }
 }

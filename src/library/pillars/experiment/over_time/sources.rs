@@ -57,6 +57,14 @@ impl OverTime {
             .with_visibility(results.runs().iter().map(Outcome::visibility).collect())
     }
 
+    /// The requests that were sent during a fault, or all requests if the scenario has no faults.
+    #[track_caller]
+    pub(super) fn during_faults<O: Workload>(results: &ScenarioResults<O>) -> Self {
+        let periods = results.troubled();
+        let all = Self::whole(results).during(periods[0].start..periods[periods.len() - 1].end);
+        Self { periods: Some(periods), ..all }
+    }
+
     #[track_caller]
     fn simulated(measured: &Measured, runs: Vec<Traffic>, step: f64) -> Self {
         Self {

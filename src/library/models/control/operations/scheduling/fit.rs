@@ -106,11 +106,13 @@ impl Offer {
 /// highest score. Of equal machines it takes the one with the lowest number.
 ///
 /// ```
-/// # use pillars_control::operations::{PlacementPolicy, Packing, Resources};
-/// let sizes = [0.6, 0.5, 0.4, 0.3, 0.2].map(|cpu| Resources::new(cpu, 0.0));
-/// let packing = Packing::new(&sizes, Resources::new(1.0, 0.0));
-/// assert_eq!(packing.packed(&PlacementPolicy::best()).count(), 2);
-/// assert_eq!(packing.packed(&PlacementPolicy::worst()).count(), 3);
+/// # use pillars_control::operations::*;
+/// # use pillars_core::sim::{Distribution, Trials};
+/// let web = TaskClass::new("web", 2.0, Distribution::exponential(10.0), Resources::new(2.0, 4.0));
+/// let cluster = Cluster::new(4, Resources::new(16.0, 64.0)).class(web);
+/// for policy in [PlacementPolicy::best(), PlacementPolicy::worst()] {
+///     println!("{}", cluster.simulate(&policy, Trials::new(5, 2000)).cpu);
+/// }
 /// ```
 #[derive(Clone)]
 pub struct PlacementPolicy {

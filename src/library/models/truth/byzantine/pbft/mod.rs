@@ -22,11 +22,14 @@ use std::collections::{BTreeMap, BTreeSet};
 /// How a faulty replica of [`Pbft`] deviates from the protocol.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_tools::cluster::Scenario;
 /// # use pillars_truth::byzantine::*;
 /// // One of four replicas lies, and the clients still get correct answers.
 /// let liar = |node| Pbft::new(node).traitor(3, ByzantineFault::Lies);
-/// assert_eq!(Scenario::nodes(4).survey(liar, 5).linearizable().mean, 1.0);
+/// let runs = System::of(4, liar).simulate(&Scenario::nodes(4), Trials::runs(5));
+/// assert_eq!(runs.linearizable().mean, 1.0);
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ByzantineFault {
@@ -62,12 +65,14 @@ pub const fn pbft_messages(nodes: usize) -> usize {
 /// has executed all requests that it knows of.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_tools::cluster::Scenario;
 /// # use pillars_truth::byzantine::*;
 /// // The first primary does not answer, so the replicas change to the next one.
 /// let silent = |node| Pbft::new(node).traitor(0, ByzantineFault::Silent);
-/// let runs = Scenario::nodes(4).survey(silent, 5);
-/// assert!(runs.linearizable().mean == 1.0 && runs.availability(&[1, 2, 3]).mean > 0.5);
+/// let runs = System::of(4, silent).simulate(&Scenario::nodes(4), Trials::runs(5));
+/// assert_eq!((runs.linearizable().mean, runs.converged().mean), (1.0, 1.0));
 /// ```
 #[derive(Clone, Debug)]
 pub struct Pbft {

@@ -20,11 +20,14 @@ impl Pbft {
     /// If the size is 0. If it is greater than the number of nodes, the simulation panics.
     ///
     /// ```
+    /// # use pillars_core::sim::Trials;
+    /// # use pillars_tools::actor::System;
     /// # use pillars_tools::cluster::Scenario;
     /// # use pillars_truth::byzantine::*;
     /// // With quorums of two of four replicas, a lying primary makes the others disagree.
     /// let liar = |node| Pbft::new(node).quorum(2).traitor(0, ByzantineFault::Equivocates);
-    /// assert_eq!(Scenario::nodes(4).survey(liar, 3).safe().mean, 0.0);
+    /// let runs = System::of(4, liar).simulate(&Scenario::nodes(4), Trials::runs(3));
+    /// assert_eq!(runs.safe().mean, 0.0);
     /// ```
     #[track_caller]
     pub fn quorum(self, replicas: usize) -> Self {

@@ -13,7 +13,6 @@ use super::multi_message::MultiPaxosMessage::{
 use super::single::Ballot;
 use super::slot_agreement::SlotAgreement;
 use super::slot_validity::SlotValidity;
-use super::tenure::Chronicle;
 use crate::retransmission::Retransmission;
 use pillars_core::checks::positive;
 use pillars_tools::cluster::{Outbox, Property, Replica, Request, Setting, compiled_here};
@@ -37,13 +36,14 @@ const TICK: u64 = 0;
 /// the message's age, up to 16 heartbeats. A replica stops forwarding a call when its client has given up.
 ///
 /// ```
+/// # use pillars_core::sim::Trials;
+/// # use pillars_tools::actor::System;
 /// # use pillars_tools::cluster::Scenario;
 /// # use pillars_truth::paxos::MultiPaxos;
 /// // The other replicas elect a new leader while node 0 is down.
 /// let crash = Scenario::nodes(3).crash(0, 300.0..700.0);
-/// let runs = crash.survey(MultiPaxos::new, 10);
+/// let runs = System::of(3, MultiPaxos::new).simulate(&crash, Trials::runs(10));
 /// assert_eq!(runs.linearizable().mean, 1.0);
-/// assert!(runs.availability(&[1, 2]).mean > 0.5);
 /// ```
 #[derive(Clone, Debug)]
 pub struct MultiPaxos {
@@ -71,7 +71,6 @@ pub struct MultiPaxos {
     role: Role,
     leader: Option<usize>,
     election: u64,
-    chronicle: Option<Chronicle>,
 }
 
 /// A client's call that has not been answered. It is repeated from when it is forwarded to another node until it is decided.
@@ -130,7 +129,6 @@ impl MultiPaxos {
             role: Role::Follower,
             leader: None,
             election: 0,
-            chronicle: None,
         }
     }
 
@@ -171,10 +169,6 @@ impl MultiPaxos {
     /// Adds a bug to the implementation, which breaks agreement in some runs.
     pub fn flaw(self, flaw: PaxosFlaw) -> Self {
         Self { flaw: Some(flaw), ..self }
-    }
-
-    pub(super) fn in_chronicle(self, chronicle: Chronicle) -> Self {
-        Self { chronicle: Some(chronicle), ..self }
     }
 
     fn quorum_sizes(&self, nodes: usize) -> (usize, usize) {
@@ -266,9 +260,6 @@ impl MultiPaxos {
         let open = BTreeMap::new();
         self.role = Role::Leader(Leadership { ballot, next: end, open, known });
         self.leader = Some(out.node());
-        if let Some(chronicle) = &self.chronicle {
-            chronicle.leads(out.time(), ballot);
-        }
         self.tell_all(Leads { ballot, applied: self.store.applied() }, out);
 
         let mut slots = vec![];

@@ -1,28 +1,11 @@
 //! Specifications of transaction commit and two-phase commit (Gray and Lamport 2006, sections 2 and
 //! 3). The messages form a set that only grows: a message can be received if it is in the set.
 
-use pillars_tools::model_check::{Condition, Happening, Model, explored_here};
+use pillars_models::tools::model_check::{Condition, Happening, Model};
+use pillars_models::truth::commit::{Rm, is_consistent};
 
-/// The most resource managers that a search can handle.
+/// The most resource managers that a state has room for.
 const MOST: usize = 10;
-
-/// The state of a resource manager, which is a participant of the transaction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Rm {
-    /// It is still working, and may abort on its own.
-    Working,
-    /// It has promised to follow the decision, and can no longer abort on its own.
-    Prepared,
-    /// It has committed.
-    Committed,
-    /// It has aborted.
-    Aborted,
-}
-
-/// Returns whether no resource manager has committed while another one has aborted.
-pub fn is_consistent(rms: &[Rm]) -> bool {
-    !(rms.contains(&Rm::Committed) && rms.contains(&Rm::Aborted))
-}
 
 /// The specification of transaction commit without a protocol: what resource managers may do if
 /// each could see the state of all others (Gray and Lamport 2006, section 2).
@@ -33,14 +16,6 @@ pub struct TransactionCommit {
 
 /// The specification of two-phase commit, as a model for a `ModelChecker` (Gray and Lamport 2006,
 /// section 3).
-///
-/// ```
-/// # use pillars_tools::model_check::ModelChecker;
-/// # use pillars_truth::commit::TwoPhaseSpec;
-/// assert!(ModelChecker::of(&TwoPhaseSpec::new(3)).run().holds());
-/// let broken = TwoPhaseSpec::new(3).commits_one_short();
-/// println!("{}", ModelChecker::of(&broken).run().counterexample().unwrap());
-/// ```
 #[derive(Clone, Copy, Debug)]
 pub struct TwoPhaseSpec {
     rms: usize,
@@ -49,32 +24,16 @@ pub struct TwoPhaseSpec {
     aborts_in_doubt: bool,
 }
 
-#[track_caller]
-pub(super) fn check_count(place: &str, rms: usize) -> usize {
-    assert!(
-        (1..=MOST).contains(&rms),
-        "{place}: there must be from 1 to {MOST} resource managers, but there are {rms}; with \
-         more, a search would take too long"
-    );
-    rms
-}
-
 impl TransactionCommit {
     /// Creates the specification for this number of resource managers.
-    ///
-    /// # Panics
-    /// If there are no resource managers, or more than 10.
-    #[track_caller]
     pub fn new(rms: usize) -> Self {
-        Self { rms: check_count("TransactionCommit::new", rms) }
+        Self { rms }
     }
 }
 
 impl Model for TransactionCommit {
     type State = Vec<Rm>;
     type Action = (usize, Rm);
-
-    explored_here!();
 
     fn initial(&self) -> Vec<Vec<Rm>> {
         vec![vec![Rm::Working; self.rms]]
@@ -156,12 +115,8 @@ impl TwoPhaseState {
 impl TwoPhaseSpec {
     /// Creates two-phase commit with this number of resource managers and a coordinator that never
     /// crashes.
-    ///
-    /// # Panics
-    /// If there are no resource managers, or more than 10.
-    #[track_caller]
     pub fn new(rms: usize) -> Self {
-        let rms = check_count("TwoPhaseSpec::new", rms);
+        let rms = rms;
         Self { rms, may_crash: false, is_short: false, aborts_in_doubt: false }
     }
 
@@ -186,8 +141,6 @@ impl TwoPhaseSpec {
 impl Model for TwoPhaseSpec {
     type State = TwoPhaseState;
     type Action = TwoPhaseAction;
-
-    explored_here!();
 
     fn initial(&self) -> Vec<TwoPhaseState> {
         let (rms, count) = ([Rm::Working; MOST], self.rms as u8);

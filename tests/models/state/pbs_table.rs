@@ -1,7 +1,6 @@
 //! The results that the authors of PBS published.
 
-use super::pbs::Pbs;
-use super::wars::Wars;
+use pillars_state::staleness::{Pbs, Wars};
 
 /// A row of Table 4 of Bailis et al. (2012), for 3 replicas, with times in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -66,23 +65,5 @@ impl Published {
             _ => Wars::wan(),
         };
         Pbs::new(3, self.reads, self.writes).latencies(wars)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_line_is_that_of_its_fit() {
-        let table = Published::table();
-        assert_eq!(table.len(), 24);
-        let found = |fit, reads, writes| {
-            let is = |row: &&Published| (row.fit, row.reads, row.writes) == (fit, reads, writes);
-            table.iter().find(is).map(|row| (row.write_latency, row.t, row.at_once))
-        };
-        assert_eq!(found("YMMR", 1, 1), Some((10.83, 1364.0, Some(0.893))));
-        assert_eq!(found("WAN", 2, 1), Some((56.36, 30.2, None)));
-        assert_eq!(found("LNKD-SSD", 1, 3), Some((4.09, 0.0, None)));
     }
 }
