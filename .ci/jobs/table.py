@@ -138,7 +138,7 @@ NEEDS = {
     "polars": ("polars",),
     "proxies": ("proxies",),
     "publishing": ("browser",),
-    "release": ("polars",),
+    "release": ("polars", "memcached"),
     "slurm": ("slurm",),
     "spin": ("spin",),
     "stores": ("memcached",),

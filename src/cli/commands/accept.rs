@@ -41,7 +41,8 @@ const DETAILS: &str = r#"Numbers that are tied to the run:
   $W$ = {{mean wait: #}} ms. Braces in code are never a tie, and neither is TeX
   such as {{#1}}.
 
-  Ties need Python 3.10 or newer, but no packages. Without Python, this command
+  Ties need Python 3.10 or newer and four parsers, which are fetched once if
+  they are missing (see `pillars check --help`). Without Python, this command
   fails for a notebook that has ties. A notebook in one of jupytext's text forms
   has no outputs, so its ties are not checked.
 

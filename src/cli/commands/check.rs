@@ -84,8 +84,10 @@ Slides and tied numbers:
   saved output, is still in braces, or cannot be found in the outputs (see
   `pillars accept --help`).
 
-  These two checks need Python 3.10 or newer, but no packages. Without Python, a
-  notebook with slides or tied numbers fails.
+  These two checks need Python 3.10 or newer, and the parsers markdown-it-py,
+  nbformat, pathspec and PyYAML. If your Python lacks the parsers, the first
+  check fetches them into an environment of its own. Without Python, a notebook
+  with slides or tied numbers fails.
 
 In CI:
   If you build Pillars from a clone, you need Rust and a C compiler. If your

@@ -88,20 +88,7 @@ The pinned version:
   nothing is compiled again. If you later update that Pillars or change its
   code, the script tells you and installs the pinned version into .pillars. The
   script also installs that version on other machines, and after you delete
-  .pillars, unless you run `pillars new .` there.
-
-Courses from earlier releases:
-  Earlier releases wrote the lecturer's manual into the README. The site leaves
-  out each paragraph of that manual that you have not changed.
-
-  They also published a copied chapter as 05-quorums-2.html. Such addresses
-  still work: pages and slides redirect to the same heading or slide, and
-  downloads exist under both names.
-
-  A course that still pins such a release gets that release's site, without the
-  README's text or course.zip. In that case publish.py leaves out "drafts" by
-  itself, but stops if there is a .pillarsignore, which the earlier release
-  cannot read."#;
+  .pillars, unless you run `pillars new .` there."#;
 
 /// Start a repository for a course of your own
 ///

@@ -1,12 +1,11 @@
 use std::io::{Cursor, Write as _};
-use std::process::Command;
 
 use serde_json::json;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::*;
-use crate::setup::{python, tools};
+use crate::setup::tools;
 
 fn read(source: &Path) -> Result<Files> {
     Ok(super::read(source)?.files)
@@ -213,7 +212,7 @@ fn a_course_reads_the_same_from_its_root_its_notebooks_and_its_archive() {
     const WRITE: &str = "from pathlib import Path
 from pillars_kernel.lectures.course_archive import write_archive
 write_archive(Path(), Path('course.zip'))";
-    let mut python = Command::new(python::find().unwrap().program);
+    let mut python = tools::Tools::for_parsing().unwrap().command();
     python.env("PYTHONPATH", tools::python_code(&pillars_prebuild::source_root().unwrap()));
     assert!(python.args(["-Bc", WRITE]).current_dir(&course).status().unwrap().success());
     assert_eq!(read(&course.path().join("course.zip")).unwrap(), found);
