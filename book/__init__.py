@@ -7,7 +7,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 IS_CHECKOUT = (ROOT / "wheel").is_dir()
 if IS_CHECKOUT:
-    sys.path.insert(1, str(ROOT / "wheel"))
+    sys.path.insert(1, str(ROOT / "src/python"))
 
 
 class BookError(Exception):

@@ -27,15 +27,12 @@ def gather(sources=SOURCES):
             shutil.copytree(ROOT / name, source / name, ignore=shutil.ignore_patterns(".*", "*~", "target", "__pycache__", "node_modules", "exercises"))
         else:
             shutil.copy(ROOT / name, source)
-    # For a Python other than the one into which the wheel is installed: src/cli/setup/tools.rs.
-    for name in ("pillars_kernel", "templates") if sources else ():
-        shutil.copytree(ROOT / "wheel" / name, source / "python" / name, ignore=shutil.ignore_patterns("__pycache__"))
     # complete.py compiles them. Their names are hashes, so a stale one is never used.
     if sources and (ROOT / "target/shipped-boards").is_dir():
         shutil.copytree(ROOT / "target/shipped-boards", source / "book/modules")
-    shutil.copytree(ROOT / "wheel/templates", TEMPLATES)
+    shutil.copytree(ROOT / "src/python/templates", TEMPLATES)
     extension = DATA / "data/share/jupyter/labextensions/pillars-notebook"
-    shutil.copytree(ROOT / "src/cli/setup/labextension", extension)
+    shutil.copytree(ROOT / "src/labextension", extension)
     # JupyterLab reads the version of a schema here.
     shutil.copy(extension / "package.json", extension / "schemas/pillars-notebook/package.json.orig")
     kernel = DATA / "data/share/jupyter/kernels/pillars"

@@ -5,7 +5,7 @@ from fnmatch import fnmatchcase
 
 # A file belongs to the first area with a pattern for it. In a pattern, `*` also matches slashes.
 AREAS: dict[str, tuple[str, ...]] = {
-    "players": ("src/library/*.js", "src/library/*.css", "src/cli/setup/labextension/*", ".ci/javascript/*"),
+    "players": ("src/library/*.js", "src/library/*.css", "src/labextension/*", ".ci/javascript/*"),
     "models": ("src/library/models/*",),
     "library": ("src/library/*",),
     "kernel": ("src/kernel/*", "src/shared/*", "kernel-spec/*"),
@@ -20,7 +20,7 @@ AREAS: dict[str, tuple[str, ...]] = {
     ),
     # The list of the book's packages is compiled into the program.
     "program": ("src/cli/*", "book/requirements.txt"),
-    "publishing": ("wheel/*", "book/*", "notebooks/lectures/*", "pyproject.toml", "LICENSE"),
+    "publishing": ("src/python/*", "wheel/*", "book/*", "notebooks/lectures/*", "pyproject.toml", "LICENSE"),
     "grading": ("notebooks/exercises/*",),
     "project": ("notebooks/store/*", "notebooks/labs/*", "tests/labs/*"),
     "guides": ("docs/*", "README.md", "ARCHITECTURE.md", "CHANGELOG.md", "tests/README.md"),

@@ -17,7 +17,7 @@ OUTPUTS: Reads = (*CELLS, "players")
 
 SHARED: Reads = ("notebooks/shared/*", "notebooks/data/*")
 # `pillars check` runs this code for the slides and the numbers in the prose.
-CHECKS: Reads = ("wheel/pillars_kernel/*",)
+CHECKS: Reads = ("src/python/pillars_kernel/*",)
 
 GRADING: Reads = (*OUTPUTS, "grading", "project", "publishing", *SHARED)
 LECTURES: Reads = (*OUTPUTS, "publishing", "chapters", "project", "docs/chapters.md")

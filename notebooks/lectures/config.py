@@ -3,7 +3,7 @@
 import pathlib
 import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "wheel"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "src/python"))
 from pillars_kernel.lectures.exporters import settings
 
 get_config().merge(settings())

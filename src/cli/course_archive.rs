@@ -1,6 +1,6 @@
 //! Reads what a lecturer hands to her students: from her course's folder, from its archive, or from the unpacked archive.
 //!
-//! `course_archive.py` in `wheel/pillars_kernel/lectures` chooses the files and writes the archive. An archive comes from
+//! `course_archive.py` in `src/python/pillars_kernel/lectures` chooses the files and writes the archive. An archive comes from
 //! the web, so nothing in it is believed before it has been checked.
 
 mod contents;

@@ -149,7 +149,10 @@ CHANGES = {
     "src/library/pillars/prelude.rs": (["test_display", "sessions"], ["models"]),
     "src/library/pillars/display/motion/loader.js": (["test_run_picture for browser"], ["generated", "models"]),
     "src/cli/commands/check.rs": (["test_outputs 01-queueing", "daily"], ["models"]),
-    "wheel/pillars_kernel/lectures/deck.py": (["test_decks", "test_outputs 06-cap"], ["sessions", "mistakes 06-cap"]),
+    "src/python/pillars_kernel/lectures/deck.py": (
+        ["test_decks", "test_outputs 06-cap"],
+        ["sessions", "mistakes 06-cap"],
+    ),
     "notebooks/exercises/homework/upload.py": (["test_homework_lists"], ["generated", "test_outputs 05-quorums"]),
     "notebooks/labs/1-key-value.ipynb": (["labs", "test_labs for grading"], ["test_outputs 05-quorums"]),
     "notebooks/slides/06-cap.md": (

@@ -1,4 +1,4 @@
-//! `pillars slides` and `pillars handout`: start wheel/pillars_kernel/lectures.
+//! `pillars slides` and `pillars handout`: start src/python/pillars_kernel/lectures.
 
 use std::ffi::OsString;
 use std::process::{Command, ExitCode};

@@ -1,6 +1,6 @@
 //! Keeps the numbers in a notebook's prose up to date with its outputs.
 //!
-//! `wheel/pillars_kernel/lectures/ties.py` describes a tie, and finds its number as it does for a slide.
+//! `src/python/pillars_kernel/lectures/ties.py` describes a tie, and finds its number as it does for a slide.
 
 use anyhow::Result;
 use serde_json::Value;

@@ -7,23 +7,23 @@ use anyhow::{Context as _, Result};
 
 use crate::files::{hint, write_whole};
 
-const MANIFEST: &str = include_str!("labextension/package.json");
+const MANIFEST: &str = include_str!("../../labextension/package.json");
 
 /// Its files. The manifest at the top comes last, because Jupyter ignores a folder without it.
 const FILES: [(&str, &str); 13] = [
-    ("comparison.js", include_str!("labextension/comparison.js")),
-    ("predictions.js", include_str!("labextension/predictions.js")),
-    ("progress.js", include_str!("labextension/progress.js")),
-    ("reading-view.js", include_str!("labextension/reading-view.js")),
-    ("saved-moves.js", include_str!("labextension/saved-moves.js")),
-    ("start-page.js", include_str!("labextension/start-page.js")),
-    ("edits.js", include_str!("labextension/edits.js")),
-    ("invitations.js", include_str!("labextension/invitations.js")),
-    ("underlines.js", include_str!("labextension/underlines.js")),
-    ("extension.js", include_str!("labextension/extension.js")),
+    ("comparison.js", include_str!("../../labextension/comparison.js")),
+    ("predictions.js", include_str!("../../labextension/predictions.js")),
+    ("progress.js", include_str!("../../labextension/progress.js")),
+    ("reading-view.js", include_str!("../../labextension/reading-view.js")),
+    ("saved-moves.js", include_str!("../../labextension/saved-moves.js")),
+    ("start-page.js", include_str!("../../labextension/start-page.js")),
+    ("edits.js", include_str!("../../labextension/edits.js")),
+    ("invitations.js", include_str!("../../labextension/invitations.js")),
+    ("underlines.js", include_str!("../../labextension/underlines.js")),
+    ("extension.js", include_str!("../../labextension/extension.js")),
     (
         "schemas/pillars-notebook/plugin.json",
-        include_str!("labextension/schemas/pillars-notebook/plugin.json"),
+        include_str!("../../labextension/schemas/pillars-notebook/plugin.json"),
     ),
     ("schemas/pillars-notebook/package.json.orig", MANIFEST),
     ("package.json", MANIFEST),

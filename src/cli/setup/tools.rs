@@ -71,9 +71,9 @@ for name, sign, wanted in (re.split('(>?=)', it) for it in sys.argv[1:]):
     ask.output().is_ok_and(|answer| answer.status.success())
 }
 
-/// The folder of the sources that has `pillars_kernel`. wheel/backend.py names it `python` in an installation.
+/// The folder of the sources that has `pillars_kernel`.
 pub fn python_code(root: &Path) -> PathBuf {
-    root.join(if root.join("wheel").is_dir() { "wheel" } else { "python" })
+    root.join("src/python")
 }
 
 /// A Python that has these packages, imports `pillars_kernel` from the sources, and finds the JavaScript libraries.

@@ -13,8 +13,8 @@ import nbformat
 import papermill  # before the module that it imports itself
 import pytest
 
-WHEEL = Path(__file__).parents[3] / "wheel"
-sys.path.insert(0, str(WHEEL))
+PYTHON_CODE = Path(__file__).parents[3] / "src/python"
+sys.path.insert(0, str(PYTHON_CODE))
 from pillars_kernel.papermill import ParameterError
 
 pytestmark = pytest.mark.run
@@ -128,7 +128,7 @@ class Parameters(unittest.TestCase):
         program = "import papermill.cli, pillars_kernel.papermill; papermill.cli.papermill()"
         words = [sys.executable, "-c", program, str(self.given), str(self.out), "-p", "servers", "0.5"]
         ran = subprocess.run(
-            words, env={**os.environ, "PYTHONPATH": str(WHEEL)}, capture_output=True, text=True, check=False
+            words, env={**os.environ, "PYTHONPATH": str(PYTHON_CODE)}, capture_output=True, text=True, check=False
         )
         self.assertEqual(
             (ran.returncode, ran.stderr.splitlines()[-1]), (1, "Error: parameter servers: 0.5 is not an integer")

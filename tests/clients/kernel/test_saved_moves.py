@@ -17,7 +17,7 @@ from nbformat.v4 import new_code_cell, new_notebook, new_output
 from one_kernel import OneKernel
 from programs import pillars
 
-sys.path.insert(0, str(Path(__file__).parents[3] / "wheel"))
+sys.path.insert(0, str(Path(__file__).parents[3] / "src/python"))
 from pillars_kernel.lectures.public_notebook import PublicNotebook
 
 pytestmark = pytest.mark.run

@@ -10,7 +10,7 @@ import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_output
 
 ROOT = Path(__file__).parents[3]
-sys.path.insert(0, str(ROOT / "wheel"))
+sys.path.insert(0, str(ROOT / "src/python"))
 from pillars_kernel.lectures.deck import Deck
 from pillars_kernel.lectures.script import Beside
 

@@ -68,7 +68,7 @@ class Handout(Exporting):
         command = [sys.executable, "-m", "pillars_kernel.lectures", "handout", self.folder / "week.ipynb"]
 
         def run():
-            return subprocess.run(command, cwd=ROOT / "wheel", capture_output=True, text=True, check=False)
+            return subprocess.run(command, cwd=ROOT / "src/python", capture_output=True, text=True, check=False)
 
         self.assertEqual([run().returncode, run().returncode], [0, 0])
         self.assertEqual(subprocess.run(["pdfinfo", pdf], capture_output=True, check=True).stderr, b"")

@@ -235,7 +235,7 @@ def texts_in(name, content):
 
 def lectures(*arguments):
     command = [sys.executable, "-m", "pillars_kernel.lectures", *arguments]
-    return subprocess.run(command, cwd=ROOT / "wheel", capture_output=True, text=True, check=False)
+    return subprocess.run(command, cwd=ROOT / "src/python", capture_output=True, text=True, check=False)
 
 
 @pytest.mark.parametrize("seed", [1, 2])

@@ -23,7 +23,7 @@ from test_browser import QUIET, browser
 
 NOTEBOOKS = Path(__file__).parents[3] / "notebooks"
 CHAPTERS = sorted(NOTEBOOKS.glob("*.ipynb"))
-sys.path.insert(0, str(NOTEBOOKS.with_name("wheel")))
+sys.path.insert(0, str(NOTEBOOKS.parent / "src/python"))
 from pillars_kernel.lectures.browser import BROWSERS
 
 pytestmark = pytest.mark.lectures
@@ -79,7 +79,7 @@ class Exporting(unittest.TestCase):
         if not (program := browser()):
             raise unittest.SkipTest("no browser: install Chromium, or name one in PILLARS_BROWSER")
         cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        shutil.copytree(NOTEBOOKS.with_name("wheel"), cls.folder / "wheel")
+        shutil.copytree(NOTEBOOKS.parent / "src/python", cls.folder / "src/python")
         for beside in ("slides", "broken"):
             shutil.copytree(NOTEBOOKS / beside, cls.folder / "notebooks" / beside)
         lectures = cls.folder / "notebooks/lectures"

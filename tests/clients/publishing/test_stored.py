@@ -42,7 +42,7 @@ for file in map(pathlib.Path, sys.argv[1:]):
 
 def assert_same_slides(earlier: Path, script: str) -> None:
     command = [sys.executable, "-c", script, *sorted(earlier.glob("notebooks/*.ipynb"))]
-    then, now = (passes(*command, cwd=version / "wheel").splitlines() for version in (earlier, ROOT))
+    then, now = (passes(*command, cwd=code).splitlines() for code in (earlier / "wheel", ROOT / "src/python"))
     assert len(then) > 500
     assert now == then
 

@@ -134,7 +134,7 @@ class Lectures(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         cls.addClassCleanup(folder.cleanup)
         cls.folder = pathlib.Path(folder.name)
-        for part in ("notebooks/lectures", "wheel"):
+        for part in ("notebooks/lectures", "src/python"):
             shutil.copytree(ROOT / part, cls.folder / part, ignore=shutil.ignore_patterns("node_modules"))
         cls.figures = {chapter.stem: sum("image/png" in data for data in printable(chapter)) for chapter in CHAPTERS}
         cls.own = cls.folder / "own.ipynb"

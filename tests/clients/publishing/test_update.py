@@ -152,7 +152,7 @@ def test_undo_keeps_what_was_written_after_the_update(term):
 def test_an_update_that_is_killed_at_any_point_is_finished_by_the_next(term, tmp_path):
     (tmp_path / "killer.c").write_text(KILLER)
     passes("cc", "-shared", "-fPIC", "-o", tmp_path / "killer.so", tmp_path / "killer.c")
-    passes(sys.executable, "-c", PACK, term.course, tmp_path / "course.zip", PYTHONPATH=str(ROOT / "wheel"))
+    passes(sys.executable, "-c", PACK, term.course, tmp_path / "course.zip", PYTHONPATH=str(ROOT / "src/python"))
     before = contents(term.copy)
     shutil.copytree(term.copy, tmp_path / "start")
     term.update()
@@ -264,7 +264,7 @@ def test_a_read_only_folder_is_skipped_and_named(term):
 
 def test_an_update_that_runs_out_of_space_frees_what_it_took(term, tmp_path):
     append(term.hers, "law", " long" * 100_000)
-    passes(sys.executable, "-c", PACK, term.course, tmp_path / "course.zip", PYTHONPATH=str(ROOT / "wheel"))
+    passes(sys.executable, "-c", PACK, term.course, tmp_path / "course.zip", PYTHONPATH=str(ROOT / "src/python"))
     before = sorted(term.copy.rglob("*"))
     limited = 'trap "" XFSZ; ulimit -f 100; ! "$PILLARS_PROGRAM" update "$0" --from "$1"'
     passes("sh", "-c", limited, term.copy, tmp_path / "course.zip")
@@ -279,7 +279,7 @@ def committed_archive(course, name, day):
     passes("git", "commit", "-m", name, cwd=course, GIT_COMMITTER_DATE=f"2026-03-{day}T12:00:00Z", **author)
     clone, archive = course.with_name(name), course.with_name(f"{name}.zip")
     passes("git", "clone", "--depth=1", course.as_uri(), clone)
-    passes(sys.executable, "-c", PACK, clone, archive, PYTHONPATH=str(ROOT / "wheel"))
+    passes(sys.executable, "-c", PACK, clone, archive, PYTHONPATH=str(ROOT / "src/python"))
     return archive
 
 

@@ -13,7 +13,7 @@ import papermill  # before the module that it imports itself
 import pytest
 
 ROOT = pathlib.Path(__file__).parents[3]
-sys.path.insert(0, str(ROOT / "wheel"))
+sys.path.insert(0, str(ROOT / "src/python"))
 from pillars_kernel.papermill import written  # noqa: E402
 
 pytestmark = pytest.mark.other

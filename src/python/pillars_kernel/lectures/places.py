@@ -8,8 +8,8 @@ from jupyter_core.paths import jupyter_path
 
 # The templates are beside this package in a checkout, and in the sources that a wheel installs.
 TEMPLATES = Path(__file__).resolve().parents[2] / "templates"
-# This exists only in a checkout.
-MANIFEST = TEMPLATES.parents[1] / "notebooks/lectures/package.json"
+# This exists only if the package is imported from the sources.
+MANIFEST = TEMPLATES.parent.parent.parent / "notebooks/lectures/package.json"
 
 
 class Incomplete(SystemExit, Exception):

@@ -21,7 +21,10 @@ from .written import Content, written
 # In a notebook's metadata: the name of its deck, which a copy with another name or in another folder keeps.
 DECK = "pillars_slides"
 CONFIRM = "`pillars slides --confirm NOTEBOOK`"
-CHAPTERS = (Path(__file__).resolve().parents[3] / "notebooks", Path(sys.prefix, "share/pillars/source/notebooks"))
+CHAPTERS = (
+    Path(__file__).resolve().parents[3].parent / "notebooks",
+    Path(sys.prefix, "share/pillars/source/notebooks"),
+)
 
 
 def deck_file(notebook: Path) -> Path:

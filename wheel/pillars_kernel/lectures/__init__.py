@@ -1,1 +1,0 @@
-"""Lectures from notebooks: pages and slides that need no network, and print. The templates are in wheel/templates."""
