@@ -4,5 +4,6 @@ mod conventions;
 mod dependencies;
 mod files;
 mod imports;
+mod layers;
 mod reachable;
 mod sources;

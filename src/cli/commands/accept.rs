@@ -7,10 +7,10 @@ use std::rc::Rc;
 use anyhow::Result;
 use clap::Args;
 
-use crate::commands::check::{documents, indented};
+use crate::commands::check::documents;
 use crate::notebook::broken::{self, Purpose};
 use crate::notebook::compare::{
-    Difference, RENEW_PLAYERS, differences, environments, keep_unchanged, other_players,
+    Difference, RENEW_PLAYERS, differences, environments, indented, keep_unchanged, other_players,
 };
 use crate::notebook::document::Document;
 use crate::notebook::execution::{Manner, Outcome, execute};

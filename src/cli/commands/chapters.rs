@@ -6,10 +6,10 @@ use std::process::ExitCode;
 
 use anyhow::{Result, anyhow, bail, ensure};
 use clap::{Args, ValueEnum};
-use pillars_prebuild::source_root;
 
 use crate::commands::update::announce;
 use crate::files::{hint, write_whole};
+use crate::setup::chapters::originals;
 use crate::update::folder::Folder;
 use crate::update::offer::{Form, Offer, beside, deck_paths};
 use crate::update::record::{self, Record, Source};
@@ -87,18 +87,6 @@ impl Chapters {
         }
         Ok(ExitCode::SUCCESS)
     }
-}
-
-/// The folder with the chapters of this installation.
-pub fn originals() -> Result<PathBuf> {
-    let folder = source_root()?.join("notebooks");
-    if !folder.is_dir() {
-        bail!(
-            "there is no folder {}: run `git checkout -- notebooks` to get the chapters back",
-            folder.display()
-        );
-    }
-    Ok(folder)
 }
 
 /// The chapters in the form that an existing copy has them.

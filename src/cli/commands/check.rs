@@ -15,7 +15,7 @@ use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use crate::files::{hint, write_whole};
 use crate::notebook::broken::{self, Purpose};
 use crate::notebook::compare::{
-    Difference, RENEW_PLAYERS, differences, environments, other_players,
+    Difference, RENEW_PLAYERS, differences, environments, indented, other_players,
 };
 use crate::notebook::document::{Document, cell_name};
 use crate::notebook::execution::{Finish, Manner, Outcome, execute, notebooks};
@@ -221,10 +221,6 @@ pub fn documents(paths: &[PathBuf]) -> Result<BTreeMap<PathBuf, Document>> {
         }
     }
     Ok(documents)
-}
-
-pub fn indented(text: &str) -> String {
-    text.lines().map(|line| format!("    {line}")).collect::<Vec<_>>().join("\n")
 }
 
 fn failed(kind: NonSuccessKind, what: &str) -> TestCaseStatus {

@@ -6,7 +6,7 @@ use anyhow::Result;
 use clap::Args;
 
 use crate::commands::background;
-use crate::commands::kernel::Engine;
+use crate::setup::kernel_spec::Engine;
 use crate::setup::{kernel_spec, progress};
 
 /// What `--help` prints below the options.

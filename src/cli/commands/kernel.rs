@@ -4,8 +4,11 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::Result;
-use clap::{Args, ValueEnum};
+use clap::Args;
 use pillars_prebuild::data_dir;
+
+use crate::notebook::session::RUNNER;
+use crate::setup::kernel_spec::Engine;
 
 /// The error of a program that was built without evcxr.
 #[cfg(not(feature = "evcxr"))]
@@ -19,9 +22,6 @@ pub const LOG: &str = "kernel.log";
 
 /// The history of executed cells, in the same folder.
 pub const CELLS_RUN: &str = "history.jsonl";
-
-/// The environment variable with the process id of `pillars run`, for the kernels that it starts.
-pub const RUNNER: &str = "PILLARS_RUNNER";
 
 /// The end of `--help`.
 const DETAILS: &str = "\
@@ -221,16 +221,6 @@ pub struct Kernel {
     /// The engine that compiles and runs cells
     #[arg(long, value_enum, default_value_t = Engine::Fast)]
     engine: Engine,
-}
-
-/// The engine that compiles and runs cells.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub enum Engine {
-    /// Calls rustc directly; variables survive crashes
-    #[default]
-    Fast,
-    /// Uses evcxr, for comparisons; slower, and a crash loses the variables
-    Evcxr,
 }
 
 impl Kernel {

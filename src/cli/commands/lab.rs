@@ -9,9 +9,9 @@ use clap::Args;
 use pillars_prebuild::{came_with_program, source_root};
 
 use crate::commands::background;
-use crate::commands::kernel::Engine;
 use crate::commands::{chapters, update};
-use crate::setup::kernel_spec::{self, Owner, Selection};
+use crate::setup::chapters::originals;
+use crate::setup::kernel_spec::{self, Engine, Owner, Selection};
 use crate::setup::{jupyterlab, python, trust};
 use crate::shell::for_shell;
 use crate::update::folder::Folder;
@@ -123,7 +123,7 @@ impl Lab {
             ensure!(folder.is_dir(), "{} is no folder: name one with notebooks", folder.display());
             return Ok(std::path::absolute(folder)?);
         }
-        let originals = chapters::originals()?;
+        let originals = originals()?;
         let folder = match &self.chapters {
             Some(folder) => std::path::absolute(folder)?,
             None if came_with_program(&source_root()?) => env::home_dir()
@@ -180,7 +180,7 @@ mod tests {
     fn only_on_wsl_the_browser_gets_the_address_and_not_a_file() {
         let lab = Lab { folder: None, no_browser: false, port: None, chapters: None };
         for is_wsl in [false, true] {
-            let options = lab.options(&chapters::originals().unwrap(), is_wsl).join(" ");
+            let options = lab.options(&originals().unwrap(), is_wsl).join(" ");
             assert_eq!(options.contains("--ServerApp.use_redirect_file=False"), is_wsl);
             assert!(options.ends_with("/lab/tree/README.md"), "{options}");
         }
@@ -189,7 +189,7 @@ mod tests {
     #[test]
     fn a_folder_without_a_table_of_contents_opens_no_file() {
         let lab = Lab { folder: None, no_browser: false, port: None, chapters: None };
-        let options = lab.options(&chapters::originals().unwrap().join("labs"), false).join(" ");
+        let options = lab.options(&originals().unwrap().join("labs"), false).join(" ");
         assert!(!options.contains("default_url"), "{options}");
     }
 }

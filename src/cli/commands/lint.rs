@@ -12,6 +12,7 @@ use serde_json::Value;
 
 use crate::commands::check::documents;
 use crate::notebook::document::{cell_name, has_tag};
+use crate::notebook::rustfmt::WIDTH;
 use crate::notebook::{hiding, jupytext};
 
 /// The end of `--help`.
@@ -39,9 +40,6 @@ pub struct Lint {
     #[arg(long)]
     fix: bool,
 }
-
-/// The characters of a line that fit beside JupyterLab's sidebar.
-pub const WIDTH: usize = 88;
 
 impl Lint {
     pub fn run(self) -> Result<ExitCode> {

@@ -7,9 +7,10 @@ use std::process::ExitCode;
 use anyhow::{Result, anyhow, bail, ensure};
 use clap::Args;
 
-use crate::commands::chapters::{self, originals};
+use crate::commands::chapters;
 use crate::commands::course;
 use crate::course_archive;
+use crate::setup::chapters::originals;
 use crate::setup::trust;
 use crate::shell::for_shell;
 use crate::update::backup::{self, Backup, State};

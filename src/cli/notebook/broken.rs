@@ -16,11 +16,10 @@ use pillars_parse::directives::take_commands;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
-use crate::commands::check::indented;
 use crate::files::{hint, write_whole};
 use crate::notebook::compare::{
-    Difference, RENEW_PLAYERS, differences, has_other_player, has_same_results, is_ignored,
-    other_players,
+    Difference, RENEW_PLAYERS, differences, has_other_player, has_same_results, indented,
+    is_ignored, other_players,
 };
 use crate::notebook::document::{Document, cell_name, has_tag};
 use crate::notebook::edits::{self, Edit};

@@ -291,6 +291,11 @@ fn in_form(mime: &str, kept: &Value, now: &Value) -> Option<String> {
     }
 }
 
+/// A difference, set off from the line that names its cell.
+pub fn indented(text: &str) -> String {
+    text.lines().map(|line| format!("    {line}")).collect::<Vec<_>>().join("\n")
+}
+
 #[cfg(test)]
 mod tests {
     use super::bitmaps::SHADE;

@@ -9,7 +9,8 @@ use pillars_parse::directives::take_commands;
 use pillars_parse::{BEFORE, code, nesting, parse, tokens};
 use pillars_prebuild::{Toolchain, source_root};
 
-use crate::commands::lint;
+/// The characters of a line that fit beside JupyterLab's sidebar.
+pub const WIDTH: usize = 88;
 
 /// Rustfmt with the settings for one folder.
 pub struct Rustfmt {
@@ -60,7 +61,7 @@ impl Rustfmt {
         let width = number("max_width")
             .filter(|width| *width != 100 || folder.ancestors().any(has_settings));
         let (program, folder) = (program.to_owned(), folder.to_owned());
-        Ok(Self { program, folder, indent: (indent, spaces), width: width.unwrap_or(lint::WIDTH) })
+        Ok(Self { program, folder, indent: (indent, spaces), width: width.unwrap_or(WIDTH) })
     }
 
     /// Formats the text of a Rust file. The error is rustfmt's first line.

@@ -17,6 +17,9 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::files::hint;
 
+/// The environment variable with the process id of `pillars run`, for the kernels that it starts.
+pub const RUNNER: &str = "PILLARS_RUNNER";
+
 /// How long to wait for a new kernel. It usually answers within a second, but a machine under load is slower.
 const START: Duration = Duration::from_secs(60);
 
@@ -186,7 +189,7 @@ fn spawn(file: &Path, dir: &Path, variables: &[(&str, OsString)]) -> Result<Chil
     command.stdin(Stdio::null()).stdout(Stdio::null()).process_group(0).kill_on_drop(true);
     command.envs(variables.iter().cloned());
     command.env("PILLARS_REUSED", file.with_file_name(REUSED));
-    command.env(crate::commands::kernel::RUNNER, std::process::id().to_string());
+    command.env(RUNNER, std::process::id().to_string());
     command.spawn().with_context(|| format!("cannot start the kernel {}", program.display()))
 }
 

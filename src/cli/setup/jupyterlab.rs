@@ -8,9 +8,8 @@ use std::process::{Command, Stdio};
 use anyhow::{Context as _, Result};
 use pillars_prebuild::data_dir;
 
-use crate::commands::kernel::Engine;
 use crate::files::write_whole;
-use crate::setup::kernel_spec::{self, Selection};
+use crate::setup::kernel_spec::{self, Engine, Selection};
 use crate::setup::{progress, python};
 
 /// Line numbers, which errors cite, completion while typing, and a table of contents whose links can be clicked.

@@ -5,10 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
-use clap::Args;
+use clap::{Args, ValueEnum};
 use serde_json::Value;
 
-use crate::commands::kernel::Engine;
 use crate::files::{hint, write_whole};
 use crate::setup::extension;
 use crate::setup::python::{self, program};
@@ -26,6 +25,16 @@ pub const DEFAULT_NAME: &str = "pillars";
 
 /// The default name of the kernel that runs cells with evcxr.
 const REFERENCE_NAME: &str = "pillars-evcxr";
+
+/// The engine that compiles and runs cells.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+pub enum Engine {
+    /// Calls rustc directly; variables survive crashes
+    #[default]
+    Fast,
+    /// Uses evcxr, for comparisons; slower, and a crash loses the variables
+    Evcxr,
+}
 
 /// The place of the kernelspec: one of Jupyter's folders, and the kernel's name.
 #[derive(Args, Clone)]

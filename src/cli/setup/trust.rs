@@ -12,9 +12,9 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use walkdir::{DirEntry, WalkDir};
 
-use crate::commands::chapters;
 use crate::files::is_visible;
 use crate::notebook::session::RuntimeDir;
+use crate::setup::chapters;
 use crate::setup::jupyterlab;
 use crate::update::folder::BACKUPS;
 use crate::update::stale;

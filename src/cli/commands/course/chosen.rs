@@ -6,7 +6,7 @@ use std::path::Path;
 use anyhow::{Result, bail};
 
 use super::File;
-use crate::commands::chapters::originals;
+use crate::setup::chapters::originals;
 use crate::update::lecturer::{NOTEBOOKS, companions};
 use crate::update::offer::{Form, Offered, deck_of};
 
