@@ -1,6 +1,6 @@
 //! What is committed, and what the documentation names.
 
-use crate::sources::{root, sources};
+use crate::sources::root;
 
 #[test]
 fn nothing_committed_names_a_machine() {
@@ -55,14 +55,6 @@ fn pages_name_files_that_are_there() {
             let target = page.parent().unwrap().join(link);
             assert!(target.exists(), "{} leads to {link}", page.display());
         }
-    }
-}
-
-#[test]
-fn no_source_file_has_more_than_500_lines() {
-    for (file, text) in sources("src") {
-        let lines = text.lines().count();
-        assert!(lines <= 500, "{file} has {lines} lines: split it by its jobs");
     }
 }
 

@@ -12,7 +12,6 @@ pub mod mir_types;
 mod outcome;
 mod rustc;
 mod source;
-mod turn;
 pub mod waiting;
 
 use crate::compiler::cache::{Cache, Entry, Key};
@@ -41,7 +40,6 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread::ThreadId;
 use std::time::{Instant, SystemTime};
-use turn::Turn;
 
 /// A failure caused by the environment, not by the cell's code.
 fn broken(reason: String) -> Failure {
@@ -416,4 +414,26 @@ fn emit(source: &Source) -> &'static str {
 /// Whether `include!` may have caused this error: names from a macro expansion cannot always shadow other names.
 fn is_of_inclusion(report: &Diagnostic) -> bool {
     report.code() == "E0659" || report.says("macro-expanded")
+}
+
+/// Holds the lock for one cache key, so that two threads never compile the same source at once.
+struct Turn<'a> {
+    compiler: &'a Compiler,
+    key: Key,
+}
+
+impl<'a> Turn<'a> {
+    fn take(compiler: &'a Compiler, key: &Key) -> Self {
+        let mut busy = compiler.busy.lock();
+        compiler.done.wait_while(&mut busy, |busy| busy.contains(key));
+        busy.insert(key.clone());
+        Self { compiler, key: key.clone() }
+    }
+}
+
+impl Drop for Turn<'_> {
+    fn drop(&mut self) {
+        self.compiler.busy.lock().remove(&self.key);
+        self.compiler.done.notify_all();
+    }
 }

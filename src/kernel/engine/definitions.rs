@@ -25,7 +25,6 @@ mod fit;
 mod identity;
 mod imports;
 mod interfaces;
-mod misfits;
 mod needs;
 mod placement;
 mod projection;

@@ -1,7 +1,6 @@
 //! The interpreter: compiles and runs each cell, and recovers the session if the process that runs cells dies.
 
 mod checking;
-mod closing;
 pub mod commands;
 mod evcxr_settings;
 mod faults;
@@ -9,7 +8,6 @@ mod lifetimes;
 mod load;
 mod locations;
 mod logging;
-mod notebook;
 mod notices;
 mod polars;
 mod replay;
@@ -37,11 +35,14 @@ use crate::optimiser::Optimiser;
 use crate::parse::{Split, habits, has_word};
 use crate::prepare::{Prepared, Unprepared, prepare};
 use crate::process::Child;
+use crate::process::listener::Answers;
 use crate::recovery::log::{Log, Replay};
 use crate::session::SessionState;
+use crate::session::notebook::{Entry, Inference, Text};
 use crate::statements::Program;
 use crate::types::Types;
 use notices::Notices;
+use pillars_ipc::{Job, Request};
 use pillars_jupyter::{
     Assistant, Cell, CellError, CellId, CellIo, CellNumber, CommMessage, Interpreter, Interrupter,
     Language, Outlined, Stamps, Underlined,
@@ -56,6 +57,9 @@ const NO_STDIN: &str = "`stdin` is empty in a notebook; write `let line = input(
 
 /// Words of code whose result depends on its speed.
 const CLOCKS: [&str; 4] = ["Instant", "SystemTime", "elapsed", "time_limit"];
+
+/// How long all destructors together may take. Jupyter's clients wait a little longer before they signal the kernel.
+const DESTRUCTORS: Duration = Duration::from_secs(2);
 
 /// The interpreter.
 pub struct Rust {
@@ -380,6 +384,83 @@ impl Rust {
             io.stderr(NO_STDIN);
         }
         plan.program
+    }
+
+    /// Parses a cell that is not about to run.
+    fn text_of(&self, code: &str) -> Text {
+        let (parts, cell, _) = self.read(&Cell { code: code.to_owned(), number: self.cell_number });
+        Text::new(code, &parts, cell.number, &self.session)
+    }
+
+    /// Takes note of changes to the files that cells load.
+    fn reload(&mut self) {
+        if self.session.notebook.has_changed_files() {
+            let mut notebook = self.session.notebook.clone();
+            notebook.reload(&|code| self.text_of(code));
+            self.session.notebook = notebook;
+        }
+    }
+
+    /// Records in the notebook that a cell has failed, also if one of its commands has.
+    fn note_failure(
+        &mut self,
+        parts: &Split,
+        cell: &Cell,
+        source: &str,
+        error: &CellError,
+        io: &dyn CellIo,
+    ) {
+        self.session.notebook.begin(io.cell_id(), source);
+        let entry = Entry::new(parts, cell, &self.session);
+        let Some(id) = self.session.notebook.end() else { return };
+        if !self.session.notebook.has_run(&id, cell.number) {
+            self.session.notebook =
+                entry.refused(&Default::default(), Inference::NONE, &self.session);
+            self.session.notebook.end();
+            self.session.notebook.warning = None;
+        }
+        self.session.notebook.failed(&id, ["Interrupted", "NotReady"].contains(&error.ename));
+    }
+
+    /// The error of a cell that does not compile. If cells above must run first, the compiler's errors would only mislead.
+    fn explain_refusal(
+        &mut self,
+        mut error: CellError,
+        parts: &Split,
+        io: &dyn CellIo,
+    ) -> CellError {
+        let notebook = &mut self.session.notebook;
+        match notebook.prerequisites.take().filter(|_| notebook.warning.is_some()) {
+            Some(needed) if error.ename == "CompileError" && !parts.has_errors => {
+                notebook.warning = None;
+                io.display(needed.media(), None);
+                error.traceback = vec![needed.sentence];
+            }
+            _ => self.warn(io),
+        }
+        error
+    }
+
+    /// Shows the line about the stale values that the cell uses. Unlike a notice, it stays with the outputs that it is about.
+    fn warn(&mut self, io: &dyn CellIo) {
+        match self.session.notebook.warning.take() {
+            Some(warning) if self.session.notebook.has_outline() => {
+                io.display(warning.media(), None)
+            }
+            Some(warning) => io.stderr(&format!("{}\n", warning.plain())),
+            None => {}
+        }
+    }
+
+    /// Drops all variables, without output, and ends the process that runs cells.
+    fn drop_variables(&mut self) {
+        let Some(mut started) = self.started.take() else { return };
+        self.session.names().iter().for_each(|name| self.session.shadow(name));
+        self.session.collect();
+        let keys = self.session.history.unused.drain(..).map(|id| id.key()).collect();
+        let request = Request { run: 0, job: Job::Release(keys) };
+        let _deadline = started.child.deadline(DESTRUCTORS);
+        started.child.run(&request, None, &mut Answers::default(), &mut || ());
     }
 }
 

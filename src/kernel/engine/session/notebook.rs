@@ -14,7 +14,6 @@
 mod entry;
 mod expected;
 mod making;
-mod memo;
 mod old_code;
 mod outputs;
 mod refresh;
@@ -29,8 +28,8 @@ use crate::language::gone;
 use crate::session::{Ended, SessionState};
 use crate::variable::Variable;
 pub use entry::Entry;
+use making::Memo;
 use making::{Making, Played, Values};
-use memo::Memo;
 use outputs::Outputs;
 use pillars_jupyter::{CellId, CellNumber, Outlined};
 pub use settled::Inference;
