@@ -13,10 +13,10 @@ use std::collections::{BTreeMap, BTreeSet};
 const SENSITIVE: [&str; 4] = ["static", "unsafe", "powf", "powi"];
 
 /// The traits whose methods the simulator calls.
-const HANDLERS: [&str; 3] = ["Actor", "Property", "Replica"];
+const HANDLERS: [&str; 1] = ["Actor"];
 
 /// The types through which a function takes one step of a protocol, or checks an invariant after it.
-const CONTEXTS: [&str; 4] = ["Context<", "NextSteps<", "Outbox<", "&States"];
+const CONTEXTS: [&str; 3] = ["Context<", "NextSteps<", "&States"];
 
 /// For each function or type, those that it uses.
 type Graph = BTreeMap<String, BTreeSet<String>>;
@@ -35,7 +35,7 @@ pub fn is_protocol(definitions: &SyntaxNode) -> bool {
         let named = ast::PathType::cast(node).and_then(|it| it.path()?.segment()?.name_ref());
         is_one_of(called, &["data"])
             || associated.and_then(|it| it.name()).is_some_and(|name| name.text() == "Object")
-            || is_one_of(named, &["NextSteps", "Outbox"])
+            || is_one_of(named, &["NextSteps"])
     })
 }
 
@@ -176,9 +176,8 @@ mod tests {
             ("pillars::data!(struct A;);", true),
             ("impl Actor for A { type Object = Register; }", true),
             ("fn step(next: &mut NextSteps<State>) {}", true),
-            ("impl Replica for A { fn on(&mut self, out: &mut Outbox<M>) {} }", true),
             ("fn f() { panic!(\"no data!\") }", false),
-            ("/// Like `data!`, with a type Object and an Outbox<M>.\nfn f() {}", false),
+            ("/// Like `data!`, with a type Object and a NextSteps<M>.\nfn f() {}", false),
             ("fn f() { metadata!(1); }", false),
             ("type Object = u8;", false),
         ] {

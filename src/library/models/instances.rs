@@ -30,7 +30,7 @@ pub fn all(scenario: &Scenario) {
     stores();
 }
 
-/// Uses the adapter of each store.
+/// Uses the program of each store.
 fn stores() {
     black_box([System::of(3, Abd::new), System::of(3, |_| Dynamo::new(3, 2, 2))]);
     black_box([System::of(3, LastWriterWins::new), System::of(3, MultiPaxos::new)]);

@@ -51,7 +51,7 @@ pub mod tools {
     //! | [`actor`] | protocols of your own, which can be simulated, fuzzed, model checked and replayed |
     //! | [`data`] | the encoding of nodes, messages and records |
     //! | [`process`] | queueing models of your own: processes that wait for time to pass and for resources |
-    //! | [`cluster`] | the cluster simulator: replicas, a network, faults and clients |
+    //! | [`cluster`] | the cluster simulator: nodes, a network, faults and clients |
     //! | [`consistency`], [`isolation`] | checkers for histories of operations and of transactions |
     //! | [`fuzz`] | the fuzzer, which searches random runs of the cluster simulator for a failure |
     //! | [`model_check`] | the model checker, which searches all states of a small system |

@@ -12,7 +12,6 @@ use crate::table::Table;
 use crate::tools::actor::{Fuzzed, ModelCheck, Replay};
 use crate::tools::cluster::{ScenarioResults, Workload};
 use crate::tools::consistency::{History, Verdict};
-use crate::tools::fuzz::ReplicaCheck;
 use crate::tools::process::Statistics;
 use crate::tools::sim::Estimate;
 use crate::work::{Estimates, Theory};
@@ -37,7 +36,7 @@ in_evcxr! {
     Chart, [Chart], (Chart, Chart), (Chart, Chart, Chart), Panels, HeatMap, Diagram, Timeline, SpaceTimeDiagram,
     Stepper, QueueAnimation, OverTime, LiveView,
     Table, Sweep, Estimate, Estimates, Theory, Statistics,
-    Verdict, Fuzzed, ModelCheck, Replay, ReplicaCheck, RulesCheck, Handle,
+    Verdict, Fuzzed, ModelCheck, Replay, RulesCheck, Handle,
 }
 
 impl<O: Workload> InEvcxr for ScenarioResults<O> {}

@@ -16,7 +16,7 @@
 //! | [`experiment`] | sweeps, claims, and the measures of simulations |
 //! | [`outage`] | the search for a short fault after which a system does not recover |
 //! | [`chart`], [`table`] | charts, panels, heat maps, timelines, space-time diagrams, and tables |
-//! | [`processes`] | actors and replicas on a real network |
+//! | [`processes`] | actors on a real network |
 //! | [`real`] | other people's servers: starting them, cutting their links, and recording their clients |
 //! | [`labs`] | the five labs and their judge |
 //! | [`interact`] | sliders and drop-down lists that control a figure, and playing the adversary |

@@ -40,7 +40,7 @@ pub use crate::interact::{LiveView, Play as _, choice, slider};
 pub use crate::interact::{explore, interact};
 pub use crate::outage::{FindOutage as _, OutageSearch};
 #[cfg(unix)]
-pub use crate::processes::{Deployment, Processes, RunSystem as _, Unanswered};
+pub use crate::processes::{Deployment, RunSystem as _, Unanswered};
 #[cfg(unix)]
 pub use crate::progress::{Progress, progress};
 pub use crate::request::{PathSurvey, RequestPath};
@@ -59,12 +59,11 @@ pub use crate::state::quorum::{
 pub use crate::state::staleness::{Configuration, Latency, Pbs, Wars};
 pub use crate::table::{CsvFile, LogFile, ReadTable as _, Table};
 pub use crate::tools::actor::{
-    Actor, Committed, Context, NoClients, Payload, Replay, States, System, Transaction,
+    Actor, Committed, Context, NoClients, Payload, Property, Replay, States, System, Transaction,
     TransactionSpec,
 };
 pub use crate::tools::cluster::{
-    CallOf, LogEntry, Measured, Outbox, Outcome, Property, Replica, ReplyOf, Request, Scenario,
-    ScenarioResults, Schedule, Setting, SpaceTime, Workload,
+    LogEntry, Measured, Outcome, Request, Scenario, ScenarioResults, Setting, SpaceTime, Workload,
 };
 pub use crate::tools::consistency::{
     BadPattern, Causal, CausalModel, ConsistencyChecker, Convergence, CounterCall, CounterReply,
@@ -74,9 +73,7 @@ pub use crate::tools::consistency::{
     SetReply, SetSpec, Specification, StaleRead, Verdict, Violation,
 };
 pub use crate::tools::doubt::with_doubts;
-pub use crate::tools::fuzz::{
-    Consistency, FaultKind, Fuzzer, Liveness, Nemesis, check_replica, fuzz, shrink,
-};
+pub use crate::tools::fuzz::{Consistency, FaultKind, Liveness};
 pub use crate::tools::isolation::{Anomaly, IsolationLevel, Transactions};
 pub use crate::tools::model_check::{Model, ModelChecker};
 pub use crate::tools::process::{Gauge, Resource, Simulation, Statistics};

@@ -1,7 +1,6 @@
 //! The pillar Truth: consensus, transactions and time.
 //! Cells know this crate as `pillars::truth`.
 
-mod actors;
 pub mod agreement;
 pub mod byzantine;
 pub mod commit;

@@ -13,7 +13,6 @@ pub(crate) mod over_time;
 mod parquet;
 #[cfg(unix)]
 pub(crate) mod parts;
-mod replica_check;
 mod rules;
 mod rules_check;
 mod sweep;

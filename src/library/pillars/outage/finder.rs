@@ -65,7 +65,7 @@ pub trait FindOutage {
     /// yourself, use [`FindOutage::outage_finder`]. The same seed gives the same result.
     ///
     /// A run that breaks an invariant of the system cannot be judged, and the result says so. The search
-    /// checks neither linearizability nor the `properties` of a `Replica`; that is the job of `fuzz`.
+    /// checks neither linearizability nor the actors' own `properties`; that is the job of `fuzz`.
     ///
     /// # Panics
     /// If the scenario has faults, changes of load or another number of nodes, or if the system has no clients.

@@ -2,7 +2,6 @@
 
 use super::frames::{Hello, frame, receive};
 use super::network::{connect, is_open};
-use super::program::decoded;
 use pillars_models::tools::consistency::Specification;
 use pillars_models::tools::data::Data;
 use std::fmt;
@@ -103,4 +102,13 @@ impl<O: Specification<Call: Data, Reply: Data>> Connection<O> {
     pub fn ask(&mut self, call: O::Call) -> Result<O::Reply, Unanswered> {
         self.line.ask(&call)
     }
+}
+
+#[track_caller]
+fn decoded<T: Data>(mut bytes: &[u8]) -> T {
+    let Some(value) = T::read(&mut bytes) else {
+        let name = std::any::type_name::<T>();
+        panic!("Data::read of {name} rejects what Data::write wrote; use data!")
+    };
+    value
 }

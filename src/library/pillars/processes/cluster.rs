@@ -4,10 +4,10 @@ use super::client::{Line, Unanswered};
 use super::log::sync_folder_of;
 use super::node;
 use super::place::{Place, Problem};
-use super::program::Program;
 use crate::builds;
 use crate::display::hold_streams;
 use crate::table::Table;
+use pillars_models::tools::actor::runtime::Node;
 use std::io::{self, ErrorKind, Read as _};
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::PathBuf;
@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 pub const FOLDER: &str = "pillars-processes-";
 
 /// Makes the program of the node with a number, before its start.
-pub type Make<'a> = &'a dyn Fn(usize) -> Box<dyn Program>;
+pub type Make<'a> = &'a dyn Fn(usize) -> Node;
 
 pub struct Cluster {
     names: Vec<String>,
@@ -110,12 +110,7 @@ impl Cluster {
         Err(io::Error::other("a new process gives no sign of life; is the temporary folder full?"))
     }
 
-    fn fork(
-        &mut self,
-        node: usize,
-        socket: TcpListener,
-        program: Box<dyn Program>,
-    ) -> io::Result<()> {
+    fn fork(&mut self, node: usize, socket: TcpListener, program: Node) -> io::Result<()> {
         let place = Place {
             node,
             name: self.names[node].clone(),

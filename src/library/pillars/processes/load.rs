@@ -2,7 +2,7 @@
 
 use super::client::Line;
 use super::cluster::Cluster;
-use super::program::Program;
+
 use crate::chart::Chart;
 use crate::display::{Bundle, Rich, player};
 use crate::experiment::Holds;
@@ -94,7 +94,7 @@ impl LoadTest {
             others.start,
             others.end - 1
         );
-        let make = |node: usize| -> Box<dyn Program> { Box::new(nodes[node].clone()) };
+        let make = |node: usize| nodes[node].clone();
         let mut cluster = Cluster::start(PLACE, names.clone(), true, &make);
         let (history, began, is_over) = (Mutex::default(), Instant::now(), AtomicBool::new(false));
         let recorder = Arc::new(Recorder { history, began, is_over });

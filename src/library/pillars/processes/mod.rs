@@ -1,6 +1,5 @@
 //! Runs a protocol on a real network: each node is a process on this machine, its messages are sent
-//! over TCP, and its disk is a file. [`RunSystem::run`] starts a `System`, and [`Processes::start`]
-//! starts replicas.
+//! over TCP, and its disk is a file. [`RunSystem::run`] starts a `System`.
 
 mod apart;
 mod client;
@@ -11,16 +10,12 @@ mod log;
 mod network;
 mod node;
 mod place;
-mod program;
-mod replicas;
 mod system;
 mod watchdog;
 
 pub use client::{Connection, Unanswered};
 pub use load::LoadTest;
 pub use pillars_models::tools::data::Data;
-pub use program::Deployable;
-pub use replicas::{Client, Processes};
 pub use system::{Deployment, RunSystem};
 
 pub(crate) use apart::apart;

@@ -6,9 +6,8 @@
 use super::log::Log;
 use super::network::{Arrival, Caller, Peers, answer, listen};
 use super::place::Place;
-use super::program::{Program, bytes_of};
 use super::watchdog::Watchdog;
-use pillars_models::tools::actor::runtime::{Change, Event, Output, Surroundings, Value};
+use pillars_models::tools::actor::runtime::{Change, Event, Node, Output, Surroundings, Value};
 use pillars_models::tools::cluster::Request;
 use pillars_models::tools::sim::Rng;
 use std::collections::BTreeMap;
@@ -26,7 +25,7 @@ const ROUND: f64 = 5.0;
 /// The bytes of unsynced writes that stay in memory. More are written back, as from a page cache.
 const UNSYNCED: usize = 1 << 20;
 
-/// The size of the file beyond which a persistent memory replaces its earlier versions.
+/// The size of the file beyond which a memory in stable storage replaces its earlier versions.
 const VERSIONS: usize = 4 << 20;
 
 /// The file that a node with this disk creates before it runs any handler.
@@ -35,7 +34,7 @@ pub fn sign_of_life(disk: &Path) -> PathBuf {
 }
 
 /// Runs a program until its process is killed or stops. `syncs` tells whether its disk waits for the device.
-pub fn run(program: Box<dyn Program>, listener: TcpListener, place: Place, syncs: bool) -> ! {
+pub fn run(program: Node, listener: TcpListener, place: Place, syncs: bool) -> ! {
     let place = Arc::new(place);
     let (name, handlers) = (place.name.clone(), std::thread::current().id());
     panic::set_hook(Box::new(move |told| {
@@ -59,7 +58,7 @@ pub fn run(program: Box<dyn Program>, listener: TcpListener, place: Place, syncs
 }
 
 struct Process {
-    program: Box<dyn Program>,
+    program: Node,
     place: Arc<Place>,
     around: Surroundings,
     watchdog: Watchdog,
@@ -74,12 +73,12 @@ struct Process {
     held: Vec<Output>,
     /// The number of unsynced changes that have been measured, and their size in bytes.
     unsynced: (usize, usize),
-    /// The persistent memory that is on the disk.
+    /// The memory that is on the disk, if the node has stable storage.
     saved: Option<Vec<u8>>,
 }
 
 impl Process {
-    fn recover(mut program: Box<dyn Program>, place: &Arc<Place>, syncs: bool) -> io::Result<Self> {
+    fn recover(mut program: Node, place: &Arc<Place>, syncs: bool) -> io::Result<Self> {
         let watchdog = Watchdog::start(place.clone());
         let (log, found) = Log::open(&place.disk, syncs)?;
         if found.torn > 0 {
@@ -113,7 +112,7 @@ impl Process {
     }
 
     fn live(&mut self, inbox: &Receiver<Arrival>) -> io::Result<std::convert::Infallible> {
-        self.step(&Event::Start);
+        self.step(Event::Start);
         loop {
             self.commit()?;
             let due = self.program.next_timer().map_or(f64::INFINITY, |(_, time)| time);
@@ -126,7 +125,7 @@ impl Process {
             }
             let begin = self.now();
             while let Some((name, _)) = self.program.next_timer().filter(|(_, due)| *due <= begin) {
-                self.step(&Event::Timer(name));
+                self.step(Event::Timer(name));
                 if self.now() >= begin + ROUND {
                     break;
                 }
@@ -136,11 +135,11 @@ impl Process {
 
     fn receive(&mut self, arrival: Arrival) {
         match arrival {
-            Arrival::Message(from, message) => self.step(&Event::Message(from, message)),
+            Arrival::Message(from, message) => self.step(Event::Message(from, message)),
             Arrival::Request(caller, call) => {
                 let request = self.new_request();
                 self.callers.insert(request, caller);
-                self.step(&Event::Request(request, call));
+                self.step(Event::Request(request, call));
             }
             Arrival::Answer(request, reply) => self.answer(request, reply.as_ref()),
             Arrival::Left(caller) => self.callers.retain(|_, other| !Arc::ptr_eq(other, &caller)),
@@ -158,11 +157,11 @@ impl Process {
     }
 
     /// Handles an event. Its syncs complete at once for the program, while this process holds back what follows them.
-    fn step(&mut self, event: &Event) {
+    fn step(&mut self, event: Event) {
         let wall = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
         (self.around.now, self.around.wall) = (self.now(), 1e3 * wall.as_secs_f64());
         self.around.clear();
-        self.is_holding |= self.program.is_persistent();
+        self.is_holding |= self.program.has_stable_storage();
         let (mut next, mut outputs) = (Some(event), vec![]);
         while let Some(event) = next.take() {
             self.watchdog.watched(|| self.program.handle(event, &mut self.around, &mut outputs));
@@ -170,7 +169,7 @@ impl Process {
                 match output {
                     Output::Sync => {
                         self.sync();
-                        next = Some(&Event::Synced);
+                        next = Some(Event::Synced);
                     }
                     Output::Timer(..) => {}
                     _ if self.is_holding => self.held.push(output),
@@ -196,7 +195,7 @@ impl Process {
         if !std::mem::take(&mut self.is_holding) {
             return Ok(());
         }
-        if self.program.is_persistent() {
+        if self.program.has_stable_storage() {
             self.stage_memory();
         }
         self.log.commit()?;
@@ -240,7 +239,7 @@ impl Process {
 
 /// The approximate size of a change in bytes, which is never 0.
 fn size(change: &Change) -> usize {
-    let of = |record: &Value| 8 + bytes_of(record).len();
+    let of = |record: &Value| 8 + record.bytes().len();
     match change {
         Change::Append(record) => of(record),
         Change::Rewrite(records) => 8 + records.iter().map(of).sum::<usize>(),

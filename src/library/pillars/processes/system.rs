@@ -37,7 +37,7 @@ fn start(nodes: Vec<(String, Node)>) -> (Cluster, Vec<Node>) {
         nodes.len()
     );
     let (names, nodes): (_, Vec<Node>) = nodes.into_iter().unzip();
-    (Cluster::start("System::run", names, true, &|node| Box::new(nodes[node].clone())), nodes)
+    (Cluster::start("System::run", names, true, &|node| nodes[node].clone()), nodes)
 }
 
 /// A `System` that runs in real processes on this machine, started by `system.run()`. The nodes
@@ -135,7 +135,7 @@ impl<O: Service> Deployment<O> {
     #[track_caller]
     pub fn restart(&mut self, node: usize) {
         let unstarted = &self.unstarted;
-        self.cluster.restart("Deployment::restart", node, &|it| Box::new(unstarted[it].clone()));
+        self.cluster.restart("Deployment::restart", node, &|it| unstarted[it].clone());
     }
 
     /// The latest thing that has gone wrong in a node since its last start, such as a panic.

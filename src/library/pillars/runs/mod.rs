@@ -88,18 +88,6 @@ impl Rich for Fuzzed {
     }
 }
 
-/// The table of the trials, and for each mistake that a replica has made, its words and its run.
-pub(crate) fn replica_check(check: &ReplicaCheck, words: &[String]) -> Bundle {
-    let mut page = Page::summary(check, (0, 0), true, None);
-    page.before_all(|page| {
-        for (at, (mistake, words)) in check.mistakes.iter().zip(words).enumerate() {
-            page.verdict(Sign::Broken, words);
-            page.folded_if(at > 0, |page| page.simulated(mistake));
-        }
-    });
-    page.finish("")
-}
-
 impl Page {
     /// `walks` is the number of walks, and of those with a mistake.
     fn summary(

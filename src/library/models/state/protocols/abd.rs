@@ -3,7 +3,8 @@
 //! quorum.
 
 use pillars_core::checks::positive;
-use pillars_tools::cluster::{Outbox, Replica, Request, Setting, compiled_here};
+use pillars_tools::actor::{Actor, Context};
+use pillars_tools::cluster::{Request, Setting};
 use pillars_tools::consistency::{KeyValueCall, KeyValueSpec, RegisterCall, RegisterReply};
 use pillars_tools::encoded;
 use std::collections::BTreeMap;
@@ -68,6 +69,8 @@ pub enum AbdMessage {
     Store { operation: u64, key: u64, version: (u64, usize), value: Option<i64> },
     /// The response to `Store`.
     Stored { operation: u64 },
+    /// The timer of [`Abd::impatient`].
+    Impatient { operation: u64 },
 }
 
 encoded! { struct Abd { quorums, no_write_back, patience, held, open, next, given } }
@@ -77,7 +80,8 @@ encoded! {
         Ask { operation, key },
         Tell { operation, version, value },
         Store { operation, key, version, value },
-        Stored { operation }
+        Stored { operation },
+        Impatient { operation }
     }
 }
 
@@ -89,6 +93,7 @@ impl fmt::Debug for AbdMessage {
             Self::Tell { version, value, .. } => write!(f, "{}", shown(*version, *value)),
             Self::Store { version, value, .. } => write!(f, "store {}", shown(*version, *value)),
             Self::Stored { .. } => write!(f, "stored"),
+            Self::Impatient { .. } => write!(f, "give up"),
         }
     }
 }
@@ -104,7 +109,7 @@ impl Abd {
     }
 
     /// A replica with read quorums of `read` nodes and write quorums of `write` nodes. If the two
-    /// need not meet, reads may be stale; a survey shows how often.
+    /// need not meet, reads may be stale; a simulation shows how often.
     ///
     /// # Panics
     /// If one of them is 0.
@@ -143,55 +148,57 @@ impl Abd {
     }
 
     /// Begins the second round, which stores the value, after the first round has ended.
-    fn second(&mut self, operation: u64, out: &mut Outbox<Self>) {
+    fn second(&mut self, operation: u64, cx: &mut Context<Self>) {
         let Some(open) = self.open.get_mut(&operation) else { return };
         let (version, value) = match open.write {
             Some(value) => {
                 self.given = self.given.max(open.newest.0.0) + 1;
-                ((self.given, out.node()), Some(value))
+                ((self.given, cx.node()), Some(value))
             }
             None => open.newest,
         };
         if open.write.is_none() && self.no_write_back {
-            out.reply(open.request, RegisterReply::Value(value));
+            cx.reply(open.request, RegisterReply::Value(value));
             self.open.remove(&operation);
             return;
         }
         (open.is_second, open.newest) = (true, (version, value));
         open.answers.clear();
-        out.to_all(AbdMessage::Store { operation, key: open.key, version, value });
+        cx.to_all(AbdMessage::Store { operation, key: open.key, version, value });
     }
 
-    fn ends(&mut self, operation: u64, out: &mut Outbox<Self>) {
+    fn ends(&mut self, operation: u64, cx: &mut Context<Self>) {
         let Some(open) = self.open.remove(&operation) else { return };
         let reply = match open.write {
             Some(_) => RegisterReply::Written,
             None => RegisterReply::Value(open.newest.1),
         };
-        out.reply(open.request, reply);
+        cx.reply(open.request, reply);
     }
 }
 
-impl Replica for Abd {
+impl Actor for Abd {
     type Object = KeyValueSpec;
     type Message = AbdMessage;
 
-    compiled_here!();
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
 
-    fn check(&self, setting: Setting) {
+    fn check_setting(&self, setting: Setting) {
         let (read, write) = self.quorums.unwrap_or_default();
         setting.has_quorums("Abd::with_quorums", read.max(write));
     }
 
-    fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
+    fn on_request(&mut self, request: Request, call: KeyValueCall, cx: &mut Context<Self>) {
         let write = match call.call {
             RegisterCall::Read => None,
             RegisterCall::Write(value) => Some(value),
             // Compare-and-set needs consensus, which read/write registers cannot provide (Herlihy, 1991).
-            RegisterCall::CompareAndSet(..) => return out.refuse(request),
+            RegisterCall::CompareAndSet(..) => return cx.refuse(request),
         };
         // Nobody waits for the oldest operations if their clients have given up.
-        while self.open.first_key_value().is_some_and(|(_, it)| out.has_expired(it.request)) {
+        while self.open.first_key_value().is_some_and(|(_, it)| cx.has_expired(it.request)) {
             self.open.pop_first();
         }
 
@@ -200,18 +207,18 @@ impl Replica for Abd {
         let newest = (Version::default(), None);
         let open = Open { request, key, write, newest, is_second: false, answers: vec![] };
         self.open.insert(operation, open);
-        out.to_all(AbdMessage::Ask { operation, key });
+        cx.to_all(AbdMessage::Ask { operation, key });
         if let Some(patience) = self.patience {
-            out.set_timer(patience, operation);
+            cx.set_timer(AbdMessage::Impatient { operation }, patience);
         }
     }
 
-    fn message(&mut self, from: usize, message: AbdMessage, out: &mut Outbox<Self>) {
-        let (read, write) = self.quorums.unwrap_or((out.majority(), out.majority()));
+    fn on_message(&mut self, from: usize, message: AbdMessage, cx: &mut Context<Self>) {
+        let (read, write) = self.quorums.unwrap_or((cx.majority(), cx.majority()));
         match message {
             AbdMessage::Ask { operation, key } => {
                 let (version, value) = self.held.get(&key).copied().unwrap_or_default();
-                out.send(from, AbdMessage::Tell { operation, version, value });
+                cx.send(from, AbdMessage::Tell { operation, version, value });
             }
             AbdMessage::Tell { operation, version, value } => {
                 let Some(open) = self.open.get_mut(&operation) else { return };
@@ -223,12 +230,12 @@ impl Replica for Abd {
                     open.newest = (version, value);
                 }
                 if open.answers.len() >= read {
-                    self.second(operation, out);
+                    self.second(operation, cx);
                 }
             }
             AbdMessage::Store { operation, key, version, value } => {
                 self.store(key, version, value);
-                out.send(from, AbdMessage::Stored { operation });
+                cx.send(from, AbdMessage::Stored { operation });
             }
             AbdMessage::Stored { operation } => {
                 let Some(open) = self.open.get_mut(&operation) else { return };
@@ -237,21 +244,20 @@ impl Replica for Abd {
                 }
                 open.answers.push(from);
                 if open.answers.len() >= write {
-                    self.ends(operation, out);
+                    self.ends(operation, cx);
                 }
+            }
+            // The operation answers without a quorum.
+            AbdMessage::Impatient { operation } => {
+                if self.open.get(&operation).is_some_and(|open| !open.is_second) {
+                    self.second(operation, cx);
+                }
+                self.ends(operation, cx);
             }
         }
     }
 
-    /// The timeout of [`Abd::impatient`] has expired, so the operation answers without a quorum.
-    fn timer(&mut self, operation: u64, out: &mut Outbox<Self>) {
-        if self.open.get(&operation).is_some_and(|open| !open.is_second) {
-            self.second(operation, out);
-        }
-        self.ends(operation, out);
-    }
-
-    fn restart(&mut self, _: &mut Outbox<Self>) {
+    fn on_restart(&mut self, _: &mut Context<Self>) {
         self.open.clear();
     }
 

@@ -1,21 +1,14 @@
 //! Objects whose replicas answer at once and merge their states, in any order and without losing
 //! updates (conflict-free replicated data types: Shapiro, Preguiça, Baquero and Zawirski, 2011).
 
-use pillars_tools::cluster::{Outbox, Replica, Request, compiled_here};
+use crate::protocols::{GOSSIP, any_other};
+use pillars_tools::actor::{Actor, Context};
+use pillars_tools::cluster::Request;
 use pillars_tools::consistency::{
     CounterCall, CounterReply, CounterSpec, SetCall, SetReply, SetSpec,
 };
 use pillars_tools::encoded;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The gossip interval, in milliseconds: how often a replica sends its whole state to another one.
-pub(super) const GOSSIP: f64 = 50.0;
-
-/// A random node other than this one, if there is any.
-pub(super) fn any_other<R: Replica>(out: &mut Outbox<R>) -> Option<usize> {
-    let (node, nodes) = (out.node(), out.nodes());
-    (nodes > 1).then(|| (node + 1 + out.random().below(nodes - 1)) % nodes)
-}
 
 /// The state of a counter: for each writer, the total that it has added and the total that it has subtracted.
 pub(super) type Parts = BTreeMap<u64, (i64, i64)>;
@@ -35,7 +28,7 @@ pub(super) type Parts = BTreeMap<u64, (i64, i64)>;
 /// ```
 #[derive(Clone, Debug, Default)]
 pub struct PnCounter {
-    writer: u64,
+    writer: Option<u64>,
     parts: Parts,
 }
 
@@ -53,49 +46,58 @@ pub(super) fn merge_parts(parts: &mut Parts, told: &Parts) {
     }
 }
 
-impl Replica for PnCounter {
-    type Object = CounterSpec;
+/// The messages and the timer of [`PnCounter`].
+#[derive(Clone, Debug, PartialEq)]
+pub enum CounterMessage {
     /// The totals of all writers, as far as the sender knows them.
-    type Message = Parts;
+    State(Parts),
+    /// The timer after which a replica sends its whole state to another one.
+    Gossip,
+}
 
-    compiled_here!();
+encoded! { enum CounterMessage { State(Parts), Gossip } }
 
-    fn start(&mut self, out: &mut Outbox<Self>) {
-        // The writer's identifier is random. With a fixed one, a node that lost its disk would restart its old totals
-        // from 0.
-        self.writer = out.random().bits();
-        out.set_timer(GOSSIP, 0);
+impl Actor for PnCounter {
+    type Object = CounterSpec;
+    type Message = CounterMessage;
+
+    fn has_stable_storage(&self) -> bool {
+        true
     }
 
-    fn call(&mut self, request: Request, call: CounterCall, out: &mut Outbox<Self>) {
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer(CounterMessage::Gossip, GOSSIP);
+    }
+
+    fn on_request(&mut self, request: Request, call: CounterCall, cx: &mut Context<Self>) {
         match call {
             CounterCall::Read => {
                 let value = self.parts.values().map(|(more, less)| more - less).sum();
-                out.reply(request, CounterReply::Value(value));
+                cx.reply(request, CounterReply::Value(value));
             }
             CounterCall::Add(amount) => {
-                let (more, less) = self.parts.entry(self.writer).or_default();
+                // A writer is named after its first request. With a fixed name, a node that has lost its disk would
+                // restart its old totals from 0.
+                let writer = *self.writer.get_or_insert(request.number() as u64);
+                let (more, less) = self.parts.entry(writer).or_default();
                 *more += amount.max(0);
                 *less += (-amount).max(0);
-                out.broadcast(self.parts.clone());
-                out.reply(request, CounterReply::Added);
+                cx.broadcast(CounterMessage::State(self.parts.clone()));
+                cx.reply(request, CounterReply::Added);
             }
         }
     }
 
-    fn message(&mut self, _: usize, parts: Parts, _: &mut Outbox<Self>) {
-        merge_parts(&mut self.parts, &parts);
-    }
-
-    fn timer(&mut self, _: u64, out: &mut Outbox<Self>) {
-        out.set_timer(GOSSIP, 0);
-        if let Some(to) = any_other(out) {
-            out.send(to, self.parts.clone());
+    fn on_message(&mut self, _: usize, message: CounterMessage, cx: &mut Context<Self>) {
+        match message {
+            CounterMessage::State(told) => merge_parts(&mut self.parts, &told),
+            CounterMessage::Gossip => {
+                cx.set_timer(CounterMessage::Gossip, GOSSIP);
+                if let Some(to) = any_other(cx) {
+                    cx.send(to, CounterMessage::State(self.parts.clone()));
+                }
+            }
         }
-    }
-
-    fn restart(&mut self, out: &mut Outbox<Self>) {
-        out.set_timer(GOSSIP, 0);
     }
 }
 
@@ -159,27 +161,40 @@ impl OrSet {
     }
 }
 
-impl Replica for OrSet {
+/// The messages and the timer of [`OrSet`].
+#[derive(Clone, Debug, PartialEq)]
+pub enum SetMessage {
+    /// A change, or the whole state of the sender.
+    State(SetState),
+    /// The timer after which a replica sends its whole state to another one.
+    Gossip,
+}
+
+encoded! { enum SetMessage { State(SetState), Gossip } }
+
+impl Actor for OrSet {
     type Object = SetSpec;
-    type Message = SetState;
+    type Message = SetMessage;
 
-    compiled_here!();
-
-    fn start(&mut self, out: &mut Outbox<Self>) {
-        out.set_timer(GOSSIP, 0);
+    fn has_stable_storage(&self) -> bool {
+        true
     }
 
-    fn call(&mut self, request: Request, call: SetCall, out: &mut Outbox<Self>) {
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer(SetMessage::Gossip, GOSSIP);
+    }
+
+    fn on_request(&mut self, request: Request, call: SetCall, cx: &mut Context<Self>) {
         let change = match call {
             SetCall::Read => {
-                return out.reply(request, SetReply::Elements(self.state.elements()));
+                return cx.reply(request, SetReply::Elements(self.state.elements()));
             }
             SetCall::Contains(element) => {
-                return out.reply(request, SetReply::Contained(self.state.contains(element)));
+                return cx.reply(request, SetReply::Contained(self.state.contains(element)));
             }
             SetCall::Add(element) => {
-                // The tag is random rather than counted, because a node that lost its disk would reuse old tags.
-                let tags = BTreeSet::from([(out.node(), out.random().bits())]);
+                // The tag is not counted, because a node that has lost its disk would reuse old tags.
+                let tags = BTreeSet::from([(cx.node(), request.number() as u64)]);
                 SetState { added: BTreeMap::from([(element, tags)]), ..SetState::default() }
             }
             SetCall::Remove(element) => {
@@ -188,18 +203,19 @@ impl Replica for OrSet {
             }
         };
         self.state.merge(&change);
-        out.broadcast(change);
-        out.reply(request, SetReply::Changed);
+        cx.broadcast(SetMessage::State(change));
+        cx.reply(request, SetReply::Changed);
     }
 
-    fn message(&mut self, _: usize, told: SetState, _: &mut Outbox<Self>) {
-        self.state.merge(&told);
-    }
-
-    fn timer(&mut self, _: u64, out: &mut Outbox<Self>) {
-        out.set_timer(GOSSIP, 0);
-        if let Some(to) = any_other(out) {
-            out.send(to, self.state.clone());
+    fn on_message(&mut self, _: usize, message: SetMessage, cx: &mut Context<Self>) {
+        match message {
+            SetMessage::State(told) => self.state.merge(&told),
+            SetMessage::Gossip => {
+                cx.set_timer(SetMessage::Gossip, GOSSIP);
+                if let Some(to) = any_other(cx) {
+                    cx.send(to, SetMessage::State(self.state.clone()));
+                }
+            }
         }
     }
 }

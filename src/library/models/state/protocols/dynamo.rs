@@ -3,8 +3,9 @@
 //! stand in for home nodes that do not answer, and hand the data over later (hinted handoff,
 //! section 4.6).
 
-use super::last_writer::Stamped;
-use pillars_tools::cluster::{Outbox, Replica, Request, Setting, compiled_here};
+use crate::protocols::Stamped;
+use pillars_tools::actor::{Actor, Context};
+use pillars_tools::cluster::{Request, Setting};
 use pillars_tools::consistency::{KeyValueCall, KeyValueSpec, RegisterCall, RegisterReply};
 use pillars_tools::encoded;
 use std::collections::BTreeMap;
@@ -68,6 +69,10 @@ pub enum DynamoMessage {
     Hand { versions: Vec<(u64, (f64, usize, i64))> },
     /// The response to `Hand`.
     Handed { versions: Vec<(u64, (f64, usize, i64))> },
+    /// The timer after which the home nodes that have not answered are suspected to be down.
+    Suspect { operation: u64 },
+    /// The timer after which hints are offered to their home nodes.
+    HandOff,
 }
 
 encoded! { struct Dynamo { home, read, write, sloppy, repair, held, hints, open, next } }
@@ -75,7 +80,8 @@ encoded! { struct Open { request, key, write, answers, is_answered, has_timer } 
 encoded! {
     enum DynamoMessage {
         Keep { operation, key, version, homes }, Kept { operation }, Ask { operation, key },
-        Tell { operation, version }, Hand { versions }, Handed { versions }
+        Tell { operation, version }, Hand { versions }, Handed { versions },
+        Suspect { operation }, HandOff
     }
 }
 
@@ -97,6 +103,8 @@ impl fmt::Debug for DynamoMessage {
                 _ => write!(f, "{} values are yours", versions.len()),
             },
             Self::Handed { .. } => write!(f, "thanks"),
+            Self::Suspect { .. } => write!(f, "suspect"),
+            Self::HandOff => write!(f, "hand off"),
         }
     }
 }
@@ -105,9 +113,6 @@ impl fmt::Debug for DynamoMessage {
 const SUSPECTED: f64 = 20.0;
 /// The time between two attempts to hand hints over to their home nodes, in milliseconds.
 const HANDOFF: f64 = 50.0;
-/// The name of the handoff timer. All other timers are named by the number of their operation.
-const HANDS: u64 = u64::MAX;
-
 impl Dynamo {
     /// A replica with N = `home` home nodes for each key, R = `read` and W = `write`. It has read
     /// repair, but no sloppy quorums.
@@ -145,7 +150,7 @@ impl Dynamo {
         from: usize,
         operation: u64,
         version: Option<Stamped>,
-        out: &mut Outbox<Self>,
+        cx: &mut Context<Self>,
     ) {
         let Some(open) = self.open.get_mut(&operation) else { return };
         if open.answers.iter().any(|(node, _)| *node == from) {
@@ -160,7 +165,7 @@ impl Dynamo {
                 Some(_) => RegisterReply::Written,
                 None => RegisterReply::Value(newest(&open.answers).map(|held| held.value)),
             };
-            out.reply(open.request, reply);
+            cx.reply(open.request, reply);
         }
         // Read repair: send the newest version to each home node that answered with an older one, even if it answered late.
         if self.repair
@@ -169,10 +174,10 @@ impl Dynamo {
             && let Some(newest) = newest(&open.answers)
         {
             for (node, held) in &mut open.answers {
-                let is_home = homes(open.key, self.home, out.nodes()).any(|home| home == *node);
+                let is_home = homes(open.key, self.home, cx.nodes()).any(|home| home == *node);
                 if is_home && held.is_none_or(|held| newest.is_newer(&held)) {
                     *held = Some(newest);
-                    out.send(
+                    cx.send(
                         *node,
                         DynamoMessage::Hand { versions: vec![(open.key, told(newest))] },
                     );
@@ -182,15 +187,15 @@ impl Dynamo {
     }
 
     /// Lets other nodes stand in for the home nodes that have not answered an operation.
-    fn finds_stand_ins(&mut self, operation: u64, out: &mut Outbox<Self>) {
+    fn finds_stand_ins(&mut self, operation: u64, cx: &mut Context<Self>) {
         self.open.entry(operation).and_modify(|open| open.has_timer = false);
         let Some(open) = self.open.get(&operation) else { return };
         // An acknowledged write needs its hints even if its client has gone.
-        if !open.is_answered && out.has_expired(open.request) {
+        if !open.is_answered && cx.has_expired(open.request) {
             return;
         }
 
-        let (key, nodes) = (open.key, out.nodes());
+        let (key, nodes) = (open.key, cx.nodes());
         let homes: Vec<usize> = homes(key, self.home, nodes).collect();
         let has_answered = |node: &usize| open.answers.iter().any(|(other, _)| other == node);
         let silent: Vec<usize> = homes.iter().copied().filter(|home| !has_answered(home)).collect();
@@ -202,27 +207,27 @@ impl Dynamo {
             Some(stamped) => {
                 let version = told(stamped);
                 // A coordinator that is a home node stores hints too, because all other nodes may be unreachable.
-                let here = homes.contains(&out.node()).then(|| out.node());
+                let here = homes.contains(&cx.node()).then(|| cx.node());
                 for node in others.chain(here) {
                     let homes: Vec<usize> =
                         silent.iter().copied().filter(|home| *home != node).collect();
                     if !homes.is_empty() {
-                        out.send(node, DynamoMessage::Keep { operation, key, version, homes });
+                        cx.send(node, DynamoMessage::Keep { operation, key, version, homes });
                     }
                 }
             }
             None if open.is_answered => {}
-            None => others.for_each(|other| out.send(other, DynamoMessage::Ask { operation, key })),
+            None => others.for_each(|other| cx.send(other, DynamoMessage::Ask { operation, key })),
         }
     }
 
     /// Offers each home node the hints that this node stores for it.
-    fn hands_off(&self, out: &mut Outbox<Self>) {
-        for home in 0..out.nodes() {
+    fn hands_off(&self, cx: &mut Context<Self>) {
+        for home in 0..cx.nodes() {
             let hints = self.hints.range((home, 0)..=(home, u64::MAX));
             let versions: Vec<_> = hints.map(|((_, key), held)| (*key, told(*held))).collect();
             if !versions.is_empty() {
-                out.send(home, DynamoMessage::Hand { versions });
+                cx.send(home, DynamoMessage::Hand { versions });
             }
         }
     }
@@ -247,13 +252,15 @@ fn heard((at, node, value): (f64, usize, i64)) -> Stamped {
     Stamped { at, node, value }
 }
 
-impl Replica for Dynamo {
+impl Actor for Dynamo {
     type Object = KeyValueSpec;
     type Message = DynamoMessage;
 
-    compiled_here!();
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
 
-    fn check(&self, setting: Setting) {
+    fn check_setting(&self, setting: Setting) {
         assert!(
             self.home <= setting.nodes,
             "Dynamo::new: each key needs N = {} home nodes, but the cluster has {} nodes; give a \
@@ -263,13 +270,15 @@ impl Replica for Dynamo {
         );
     }
 
-    fn start(&mut self, out: &mut Outbox<Self>) {
-        out.set_timer(HANDOFF, HANDS);
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        if self.sloppy {
+            cx.set_timer(DynamoMessage::HandOff, HANDOFF);
+        }
     }
 
-    fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
+    fn on_request(&mut self, request: Request, call: KeyValueCall, cx: &mut Context<Self>) {
         // Nobody waits for the oldest operations if their clients' timeouts have passed.
-        let is_over = |open: &Open| out.has_expired(open.request) && !open.has_timer;
+        let is_over = |open: &Open| cx.has_expired(open.request) && !open.has_timer;
         while self.open.first_key_value().is_some_and(|(_, open)| is_over(open)) {
             self.open.pop_first();
         }
@@ -278,11 +287,13 @@ impl Replica for Dynamo {
         self.next += 1;
         let write = match call.call {
             RegisterCall::Read => None,
-            RegisterCall::Write(value) => Some(Stamped { at: out.now(), node: out.node(), value }),
-            RegisterCall::CompareAndSet(..) => return out.refuse(request),
+            RegisterCall::Write(value) => {
+                Some(Stamped { at: cx.wall_clock(), node: cx.node(), value })
+            }
+            RegisterCall::CompareAndSet(..) => return cx.refuse(request),
         };
-        for node in homes(key, self.home, out.nodes()) {
-            out.send(
+        for node in homes(key, self.home, cx.nodes()) {
+            cx.send(
                 node,
                 match write {
                     Some(stamped) => DynamoMessage::Keep {
@@ -305,11 +316,11 @@ impl Replica for Dynamo {
         };
         self.open.insert(operation, open);
         if self.sloppy {
-            out.set_timer(SUSPECTED, operation);
+            cx.set_timer(DynamoMessage::Suspect { operation }, SUSPECTED);
         }
     }
 
-    fn message(&mut self, from: usize, message: DynamoMessage, out: &mut Outbox<Self>) {
+    fn on_message(&mut self, from: usize, message: DynamoMessage, cx: &mut Context<Self>) {
         match message {
             DynamoMessage::Keep { operation, key, version, homes } => {
                 if homes.is_empty() {
@@ -318,24 +329,24 @@ impl Replica for Dynamo {
                 for home in homes {
                     heard(version).keep(&mut self.hints, (home, key));
                 }
-                out.send(from, DynamoMessage::Kept { operation });
+                cx.send(from, DynamoMessage::Kept { operation });
             }
-            DynamoMessage::Kept { operation } => self.hears(from, operation, None, out),
+            DynamoMessage::Kept { operation } => self.hears(from, operation, None, cx),
             DynamoMessage::Ask { operation, key } => {
-                let hints = homes(key, self.home, out.nodes())
+                let hints = homes(key, self.home, cx.nodes())
                     .filter_map(|home| self.hints.get(&(home, key)));
                 let held = self.held.get(&key).into_iter().chain(hints);
                 let held = held.copied().reduce(|a, b| if b.is_newer(&a) { b } else { a });
-                out.send(from, DynamoMessage::Tell { operation, version: held.map(told) });
+                cx.send(from, DynamoMessage::Tell { operation, version: held.map(told) });
             }
             DynamoMessage::Tell { operation, version } => {
-                self.hears(from, operation, version.map(heard), out);
+                self.hears(from, operation, version.map(heard), cx);
             }
             DynamoMessage::Hand { versions } => {
                 for (key, version) in &versions {
                     heard(*version).keep(&mut self.held, *key);
                 }
-                out.send(from, DynamoMessage::Handed { versions });
+                cx.send(from, DynamoMessage::Handed { versions });
             }
             DynamoMessage::Handed { versions } => {
                 for (key, version) in versions {
@@ -344,21 +355,17 @@ impl Replica for Dynamo {
                     }
                 }
             }
+            DynamoMessage::Suspect { operation } => self.finds_stand_ins(operation, cx),
+            DynamoMessage::HandOff => {
+                cx.set_timer(DynamoMessage::HandOff, HANDOFF);
+                self.hands_off(cx);
+            }
         }
     }
 
-    fn timer(&mut self, name: u64, out: &mut Outbox<Self>) {
-        if name == HANDS {
-            out.set_timer(HANDOFF, HANDS);
-            self.hands_off(out);
-        } else {
-            self.finds_stand_ins(name, out);
-        }
-    }
-
-    fn restart(&mut self, out: &mut Outbox<Self>) {
+    fn on_restart(&mut self, cx: &mut Context<Self>) {
         self.open.clear();
-        self.start(out);
+        self.on_start(cx);
     }
 
     fn label(&self) -> String {

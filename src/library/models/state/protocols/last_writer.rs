@@ -1,9 +1,10 @@
 //! Registers whose replicas answer at once and update the others later. Of two writes the one with
 //! the later timestamp wins (Thomas write rule, 1979), whatever the clock of its node says.
 
-use super::crdt::any_other;
+use crate::protocols::{GOSSIP, any_other};
 use pillars_core::checks::positive;
-use pillars_tools::cluster::{Outbox, Replica, Request, compiled_here};
+use pillars_tools::actor::{Actor, Context};
+use pillars_tools::cluster::Request;
 use pillars_tools::consistency::{KeyValueCall, KeyValueSpec, RegisterCall, RegisterReply};
 use pillars_tools::encoded;
 use std::collections::BTreeMap;
@@ -31,9 +32,12 @@ pub struct LastWriterWins {
 
 /// A value with its writing node, and the time of the write on that node's clock.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Stamped {
+pub struct Stamped {
+    /// The time of the write, in milliseconds.
     pub at: f64,
+    /// The number of the writing node.
     pub node: usize,
+    /// The value that was written.
     pub value: i64,
 }
 
@@ -53,19 +57,23 @@ impl Stamped {
     }
 }
 
-/// The messages between replicas: keys, each with the time of its write in milliseconds on the
-/// writer's clock, the number of the writer, and the value.
+/// The messages and the timer of [`LastWriterWins`].
 #[derive(Clone, Debug, PartialEq)]
-pub struct LwwMessage(pub Vec<(u64, f64, usize, i64)>);
+pub enum LwwMessage {
+    /// Some keys, each with its value.
+    Values(Vec<(u64, Stamped)>),
+    /// The timer after which a replica sends all its data to another one.
+    Gossip,
+}
 
 encoded! { struct LastWriterWins { gossip, held } }
 encoded! { struct Stamped { at, node, value } }
-encoded! { struct LwwMessage(Vec<(u64, f64, usize, i64)>) }
+encoded! { enum LwwMessage { Values(Vec<(u64, Stamped)>), Gossip } }
 
 impl LastWriterWins {
     /// An empty replica, which sends all its data to another replica every 50 ms.
     pub fn new(_node: usize) -> Self {
-        Self { gossip: 50.0, held: BTreeMap::new() }
+        Self { gossip: GOSSIP, held: BTreeMap::new() }
     }
 
     /// Sets how often a replica sends all its data to another one, in milliseconds (default: 50).
@@ -79,44 +87,49 @@ impl LastWriterWins {
     }
 }
 
-impl Replica for LastWriterWins {
+impl Actor for LastWriterWins {
     type Object = KeyValueSpec;
     type Message = LwwMessage;
 
-    compiled_here!();
-
-    fn start(&mut self, out: &mut Outbox<Self>) {
-        out.set_timer(self.gossip, 0);
+    fn has_stable_storage(&self) -> bool {
+        true
     }
 
-    fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer(LwwMessage::Gossip, self.gossip);
+    }
+
+    fn on_request(&mut self, request: Request, call: KeyValueCall, cx: &mut Context<Self>) {
         let key = call.key;
         match call.call {
             RegisterCall::Read => {
                 let value = self.held.get(&key).map(|held| held.value);
-                out.reply(request, RegisterReply::Value(value));
+                cx.reply(request, RegisterReply::Value(value));
             }
             RegisterCall::Write(value) => {
-                let stamped = Stamped { at: out.now(), node: out.node(), value };
+                let stamped = Stamped { at: cx.wall_clock(), node: cx.node(), value };
                 stamped.keep(&mut self.held, key);
-                out.broadcast(LwwMessage(vec![(key, stamped.at, stamped.node, value)]));
-                out.reply(request, RegisterReply::Written);
+                cx.broadcast(LwwMessage::Values(vec![(key, stamped)]));
+                cx.reply(request, RegisterReply::Written);
             }
-            RegisterCall::CompareAndSet(..) => out.refuse(request),
+            RegisterCall::CompareAndSet(..) => cx.refuse(request),
         }
     }
 
-    fn message(&mut self, _: usize, LwwMessage(news): LwwMessage, _: &mut Outbox<Self>) {
-        for (key, at, node, value) in news {
-            Stamped { at, node, value }.keep(&mut self.held, key);
-        }
-    }
-
-    fn timer(&mut self, _: u64, out: &mut Outbox<Self>) {
-        out.set_timer(self.gossip, 0);
-        if let Some(to) = any_other(out) {
-            let all = self.held.iter().map(|(key, held)| (*key, held.at, held.node, held.value));
-            out.send(to, LwwMessage(all.collect()));
+    fn on_message(&mut self, _: usize, message: LwwMessage, cx: &mut Context<Self>) {
+        match message {
+            LwwMessage::Values(values) => {
+                for (key, stamped) in values {
+                    stamped.keep(&mut self.held, key);
+                }
+            }
+            LwwMessage::Gossip => {
+                cx.set_timer(LwwMessage::Gossip, self.gossip);
+                if let Some(to) = any_other(cx) {
+                    let all = self.held.iter().map(|(key, held)| (*key, *held));
+                    cx.send(to, LwwMessage::Values(all.collect()));
+                }
+            }
         }
     }
 }

@@ -2,17 +2,18 @@
 //! counters and sets whose replicas merge their states.
 
 mod abd;
-mod actors;
 mod crdt;
 mod dynamo;
+mod gossip;
 mod last_writer;
 mod multi_value;
 
 pub use abd::{Abd, AbdMessage};
-pub use crdt::{OrSet, PnCounter, SetState};
+pub use crdt::{CounterMessage, OrSet, PnCounter, SetMessage, SetState};
 pub use dynamo::{Dynamo, DynamoMessage};
-pub use last_writer::{LastWriterWins, LwwMessage};
-pub use multi_value::{MultiValue, MultiValueRegister};
+pub use gossip::{GOSSIP, any_other};
+pub use last_writer::{LastWriterWins, LwwMessage, Stamped};
+pub use multi_value::{MultiValue, MultiValueMessage, MultiValueRegister};
 
 #[cfg(test)]
 mod tests;

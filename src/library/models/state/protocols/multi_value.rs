@@ -3,8 +3,9 @@
 //! replicated data types*, 2011, section 3.2.2). Each value has the number of its write (dotted
 //! version vectors: Preguiça, Baquero, Almeida, Fonte and Gonçalves, 2012).
 
-use super::crdt::{GOSSIP, any_other};
-use pillars_tools::cluster::{Outbox, Replica, Request, compiled_here};
+use crate::protocols::{GOSSIP, any_other};
+use pillars_tools::actor::{Actor, Context};
+use pillars_tools::cluster::Request;
 use pillars_tools::consistency::{KeyValueCall, MultiValueReply, MultiValueSpec, RegisterCall};
 use pillars_tools::encoded;
 use std::collections::BTreeMap;
@@ -59,7 +60,7 @@ impl MultiValue {
 /// ```
 #[derive(Clone, Debug, Default)]
 pub struct MultiValueRegister {
-    writer: u64,
+    writer: Option<u64>,
     held: BTreeMap<u64, MultiValue>,
 }
 
@@ -73,52 +74,63 @@ impl MultiValueRegister {
     }
 }
 
-impl Replica for MultiValueRegister {
+/// The messages and the timer of [`MultiValueRegister`].
+#[derive(Clone, Debug, PartialEq)]
+pub enum MultiValueMessage {
+    /// The state of the register of each of some keys.
+    State(BTreeMap<u64, MultiValue>),
+    /// The timer after which a replica sends its whole state to another one.
+    Gossip,
+}
+
+encoded! { enum MultiValueMessage { State(BTreeMap<u64, MultiValue>), Gossip } }
+
+impl Actor for MultiValueRegister {
     type Object = MultiValueSpec;
-    /// The state of the register of each key in the message.
-    type Message = BTreeMap<u64, MultiValue>;
+    type Message = MultiValueMessage;
 
-    compiled_here!();
-
-    fn start(&mut self, out: &mut Outbox<Self>) {
-        // The writer's identifier is random. With a fixed one, a node that lost its disk would reuse the numbers of its
-        // old writes.
-        self.writer = out.random().bits();
-        out.set_timer(GOSSIP, 0);
+    fn has_stable_storage(&self) -> bool {
+        true
     }
 
-    fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer(MultiValueMessage::Gossip, GOSSIP);
+    }
+
+    fn on_request(&mut self, request: Request, call: KeyValueCall, cx: &mut Context<Self>) {
         let key = call.key;
         match call.call {
             RegisterCall::Read => {
                 let held = self.held.get(&key);
                 let values = held.into_iter().flat_map(|held| held.values.values().copied());
-                out.reply(request, MultiValueReply::Values(values.collect()));
+                cx.reply(request, MultiValueReply::Values(values.collect()));
             }
             RegisterCall::Write(value) => {
+                // A writer is named after its first request. With a fixed name, a node that has lost its disk would
+                // reuse the numbers of its old writes.
+                let writer = *self.writer.get_or_insert(request.number() as u64);
                 let held = self.held.entry(key).or_default();
-                held.write(self.writer, value);
-                out.broadcast(BTreeMap::from([(key, held.clone())]));
-                out.reply(request, MultiValueReply::Written);
+                held.write(writer, value);
+                cx.broadcast(MultiValueMessage::State(BTreeMap::from([(key, held.clone())])));
+                cx.reply(request, MultiValueReply::Written);
             }
-            RegisterCall::CompareAndSet(..) => out.refuse(request),
+            RegisterCall::CompareAndSet(..) => cx.refuse(request),
         }
     }
 
-    fn message(&mut self, _: usize, told: BTreeMap<u64, MultiValue>, _: &mut Outbox<Self>) {
-        for (key, told) in told {
-            self.held.entry(key).or_default().merge(&told);
+    fn on_message(&mut self, _: usize, message: MultiValueMessage, cx: &mut Context<Self>) {
+        match message {
+            MultiValueMessage::State(told) => {
+                for (key, told) in told {
+                    self.held.entry(key).or_default().merge(&told);
+                }
+            }
+            MultiValueMessage::Gossip => {
+                cx.set_timer(MultiValueMessage::Gossip, GOSSIP);
+                if let Some(to) = any_other(cx) {
+                    cx.send(to, MultiValueMessage::State(self.held.clone()));
+                }
+            }
         }
-    }
-
-    fn timer(&mut self, _: u64, out: &mut Outbox<Self>) {
-        out.set_timer(GOSSIP, 0);
-        if let Some(to) = any_other(out) {
-            out.send(to, self.held.clone());
-        }
-    }
-
-    fn restart(&mut self, out: &mut Outbox<Self>) {
-        out.set_timer(GOSSIP, 0);
     }
 }

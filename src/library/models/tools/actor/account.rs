@@ -45,20 +45,20 @@ impl<'a> Account<'a> {
         }
     }
 
-    /// Takes note of a step of the node with a number, which is in the state after it.
+    /// Takes note of a step of the node with a number, which is in the state after it. Messages are left out of `event`.
     #[inline]
     pub fn steps(
         &mut self,
         (number, node): (usize, &Node),
-        event: &Event,
+        event: Option<Event>,
         outputs: &[Output],
         around: &Surroundings,
         time: f64,
     ) {
         self.time = time;
         if self.design.answers_every_call {
-            if let Event::Request(request, _) = event {
-                self.calls.insert(*request, (number, time));
+            if let Some(Event::Request(request, _)) = event {
+                self.calls.insert(request, (number, time));
             }
             for output in outputs {
                 if let Output::Reply(request, _) | Output::Refuse(request) = output {
@@ -74,7 +74,7 @@ impl<'a> Account<'a> {
             let letters = timer.value.line().chars().filter(|it| it.is_alphabetic()).collect();
             let known =
                 delays.entry((number, timer.site, letters)).or_insert((timer.delays.1, false));
-            known.1 |= matches!(event, Event::Timer(fired) if fired == name);
+            known.1 |= matches!(event, Some(Event::Timer(fired)) if fired == *name);
         }
     }
 

@@ -5,6 +5,7 @@ use super::node::{Event, Make, Node};
 use super::object::Object;
 use super::policy::Policy;
 use super::program::Program;
+use super::property::Monitor;
 use super::roles::Roles;
 use super::states::States;
 use super::value::Value;
@@ -29,9 +30,6 @@ pub(super) type Menu = Arc<dyn Fn(usize) -> Vec<Value> + Send + Sync>;
 
 /// A promise that is broken, and the contradiction in words.
 pub(super) type Breach = (&'static str, String);
-
-/// Checks a replica's own properties after a step of a node. It remembers the earlier steps of its run.
-pub(super) type Monitor = Box<dyn FnMut(usize, &[Node]) -> Option<Breach>>;
 
 /// A function of the nodes and of the clients' history.
 type Test<T = bool> = dyn Fn(&States, &Ledger) -> T + Send + Sync;
@@ -67,7 +65,8 @@ pub(super) struct Design {
     pub answers_every_call: bool,
     /// Whether a level of liveness has been chosen that requires progress.
     pub states_liveness: bool,
-    pub monitor: Option<Arc<dyn Fn() -> Monitor + Send + Sync>>,
+    /// The actors' own properties, before a run.
+    pub monitor: Monitor,
     pub menu: Option<Menu>,
     pub fuzzer: Fuzzer,
     pub policy: Policy,
@@ -80,10 +79,6 @@ impl Design {
 
     pub fn nodes(&self) -> Vec<Node> {
         (0..self.roles.nodes()).map(|node| self.node(node)).collect()
-    }
-
-    pub fn has_replicas(&self) -> bool {
-        self.node(0).is_persistent()
     }
 
     /// Whether the system has liveness guarantees beyond the default.
@@ -145,7 +140,12 @@ impl Design {
 
     /// A copy of a node's memory, if step invariants need it to judge the handler of this event.
     pub fn before_step(&self, node: &Node, event: &Event) -> Option<Box<dyn Program>> {
-        let is_judged = !self.step_invariants.is_empty() && !matches!(event, Event::Start);
+        let has_handler = match event {
+            Event::Start => false,
+            Event::Synced => node.awaits_sync(),
+            _ => true,
+        };
+        let is_judged = has_handler && !self.step_invariants.is_empty();
         is_judged.then(|| node.program.copy())
     }
 
@@ -169,7 +169,7 @@ impl Design {
     }
 
     pub fn each_described(&self, states: &States) -> Vec<String> {
-        let describe = |(number, node): (usize, &&Node)| {
+        let describe = |(number, node): (usize, &Node)| {
             let label = Some(node.program.label()).filter(|label| !label.is_empty());
             let state = label.unwrap_or_else(|| format!("{:?}", node.program.shown()));
             let state = if node.is_up { cut(state) } else { "down".to_owned() };

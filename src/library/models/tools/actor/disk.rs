@@ -28,6 +28,15 @@ impl Disk {
         }
     }
 
+    /// The number of records that the next sync writes.
+    pub fn unsynced_records(&self) -> usize {
+        let records = |change: &Change| match change {
+            Change::Append(_) => 1,
+            Change::Rewrite(records) => records.len(),
+        };
+        self.unsynced.iter().map(records).sum()
+    }
+
     /// Loses up to this many of the latest unsynced changes. The others have reached the disk.
     pub fn crash(&mut self, loses: usize) {
         self.unsynced.truncate(self.unsynced.len().saturating_sub(loses));

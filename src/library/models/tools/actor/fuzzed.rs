@@ -111,7 +111,7 @@ impl Fuzzed {
         if check.mistakes.is_empty() && design.can_walk() {
             walked = walks.run(seed, effort * WALKED, &|| ());
         }
-        if check.mistakes.is_empty() && walked.found.is_none() && !design.has_replicas() {
+        if check.mistakes.is_empty() && walked.found.is_none() {
             walks.with_crashes(seed, effort * CRASHING, &mut walked);
         }
         let has_timed_calls = design.object.has_clients() && (seen.fired | walked.seen.fired) != 0;

@@ -53,8 +53,6 @@ impl Design {
 
     /// The clauses for the timers that never fired, and for the messages that no node handled.
     fn unused_kinds(&self, seen: Seen) -> Vec<String> {
-        // The timers of a replica are numbers, not messages.
-        let seen = if self.has_replicas() { Seen { set: 0, fired: 0, ..seen } } else { seen };
         let among = |set: u64| {
             let kinds = (0..).zip(self.variants).filter(|(at, _)| set & Seen::kind(*at) != 0);
             let names: Vec<String> = kinds.map(|(_, name)| (*name).to_owned()).collect();

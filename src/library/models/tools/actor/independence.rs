@@ -62,7 +62,7 @@ impl Life {
             let mut around =
                 Surroundings { now, wall, script: given.choices, ..Surroundings::default() };
             let mut outputs = vec![];
-            let handle = || self.node.handle(&event, &mut around, &mut outputs);
+            let handle = || self.node.handle(event, &mut around, &mut outputs);
             checked(handle).is_ok() && hash(&outputs) == expected
         })
     }

@@ -1,9 +1,10 @@
 //! The interface that readers implement: an actor, and the context through which it acts.
 
 use super::disk::Change;
-use super::io::{Io, Output};
+use super::io::{Effect, Io, Output};
+use super::property::Property;
 use super::value::{Payload, Value, short};
-use crate::cluster::{LogEntry, Request, Workload};
+use crate::cluster::{LogEntry, Request, Setting, Workload};
 use crate::consistency::Specification;
 use std::any::type_name;
 use std::marker::PhantomData;
@@ -15,7 +16,7 @@ use std::ops::Range;
 ///
 /// A handler acts only through its [`Context`], and returns without waiting. A timer is a message
 /// that the node sends to itself for later. After a crash the node begins again from its initial
-/// state, and only its disk is left.
+/// state, and only its disk is left, unless it has [stable storage](Actor::has_stable_storage).
 ///
 /// ```
 /// # use pillars_tools::data;
@@ -65,6 +66,51 @@ pub trait Actor: Payload {
 
     /// Handles a message from the node with the number `from`, or one of the node's own timers.
     fn on_message(&mut self, from: usize, message: Self::Message, cx: &mut Context<Self>);
+
+    /// Whether the node's whole state survives a crash; by default it does not.
+    ///
+    /// Textbooks often assume *stable storage*: what a handler has changed is durable before any of its messages
+    /// leaves, and takes no time to write. Such a node needs neither `write` nor `sync`. A crash still cancels
+    /// its timers, and [`Actor::on_restart`] takes the place of `on_start`.
+    ///
+    /// ```
+    /// # use pillars_tools::{actor::*, cluster::*, consistency::*, data};
+    /// data! { struct Counter { value: i64 } }
+    ///
+    /// impl Actor for Counter {
+    ///     type Object = CounterSpec;
+    ///     type Message = ();
+    ///     fn has_stable_storage(&self) -> bool { true }
+    ///     fn on_request(&mut self, request: Request, call: CounterCall, cx: &mut Context<Self>) {
+    ///         let CounterCall::Add(amount) = call else {
+    ///             return cx.reply(request, CounterReply::Value(self.value));
+    ///         };
+    ///         self.value += amount;
+    ///         cx.reply(request, CounterReply::Added);
+    ///     }
+    ///     fn on_message(&mut self, _from: usize, _message: (), _cx: &mut Context<Self>) {}
+    /// }
+    /// assert!(System::of(1, |_| Counter { value: 0 }).model_check().holds());
+    /// ```
+    fn has_stable_storage(&self) -> bool {
+        false
+    }
+
+    /// Restarts a node with [stable storage](Actor::has_stable_storage) after a crash. Clear here what the protocol
+    /// keeps only in memory, and set its timers again. By default it calls `on_start`.
+    fn on_restart(&mut self, cx: &mut Context<Self>) {
+        self.on_start(cx);
+    }
+
+    /// The safety properties of every system that has such nodes; by default there are none. A [`Property`] may
+    /// remember the past.
+    fn properties() -> Vec<Property<Self>> {
+        vec![]
+    }
+
+    /// Panics, before a simulation begins, if the node cannot work in this setting. Its quorums may need more nodes
+    /// than there are, for example. By default every setting is accepted.
+    fn check_setting(&self, _setting: Setting) {}
 
     /// What a message from another node costs, as a multiple of the scenario's service time; by default 1.
     /// A message that costs 0, such as a health check, passes the queue. The node is asked when it arrives.
@@ -259,6 +305,15 @@ impl<'a, A: Actor> Context<'a, A> {
         self.io.output(Output::Refuse(request));
     }
 
+    /// Whether the client's timeout for a request has passed, so that nobody waits for the reply. The node may
+    /// then forget the request, but must not refuse it if it may still take effect. Requests expire in the order
+    /// in which their clients sent them.
+    ///
+    /// Only a simulation knows its clients' timeout. In the other tools no request expires.
+    pub fn has_expired(&self, request: Request) -> bool {
+        request.number() < self.io.around.expired
+    }
+
     /// Sets a timer: the node receives `timer` as a message from itself after `delay` milliseconds,
     /// such as `20.0`, or `150.0..300.0` for a random delay. An equal timer that has not fired is
     /// replaced. A crash cancels all timers.
@@ -267,7 +322,7 @@ impl<'a, A: Actor> Context<'a, A> {
     /// If the delay is negative or not a number.
     #[track_caller]
     pub fn set_timer(&mut self, timer: A::Message, delay: impl Delay) {
-        self.io.set_timer(Value::new(timer), delay.bounds(), true);
+        self.io.set_timer(Value::new(timer), delay.bounds());
     }
 
     /// Cancels the timer that equals `timer`, if one is set.
@@ -295,6 +350,55 @@ impl<'a, A: Actor> Context<'a, A> {
     /// `Scenario::group_commit`, it merges all the syncs that wait into one.
     pub fn sync(&mut self) {
         self.io.output(Output::Sync);
+    }
+
+    /// Syncs as [`sync`](Context::sync) does. When the sync is complete, the node receives `synced` as a message
+    /// from itself, unless it has crashed.
+    ///
+    /// A node can thus write in batches. It collects what arrives during one sync, and writes all of that in the next.
+    ///
+    /// ```
+    /// # use pillars_tools::{actor::*, cluster::*, consistency::*, data};
+    /// data! {
+    ///     #[derive(Default)]
+    ///     struct Counter { value: i64, batch: Vec<(Request, CounterReply)>, is_syncing: bool }
+    /// }
+    ///
+    /// impl Actor for Counter {
+    ///     type Object = CounterSpec;
+    ///     type Message = ();
+    ///     fn on_start(&mut self, cx: &mut Context<Self>) {
+    ///         self.value = cx.read().pop().unwrap_or(0);
+    ///     }
+    ///     fn on_request(&mut self, request: Request, call: CounterCall, cx: &mut Context<Self>) {
+    ///         let reply = match call {
+    ///             CounterCall::Read => CounterReply::Value(self.value),
+    ///             CounterCall::Add(amount) => {
+    ///                 self.value += amount;
+    ///                 CounterReply::Added
+    ///             }
+    ///         };
+    ///         self.batch.push((request, reply));
+    ///         if !self.is_syncing { self.flush(cx) }
+    ///     }
+    ///     fn on_message(&mut self, _from: usize, _synced: (), cx: &mut Context<Self>) {
+    ///         self.is_syncing = false;
+    ///         if !self.batch.is_empty() { self.flush(cx) }
+    ///     }
+    /// }
+    ///
+    /// impl Counter {
+    ///     fn flush(&mut self, cx: &mut Context<Self>) {
+    ///         self.is_syncing = true;
+    ///         cx.write(self.value);
+    ///         cx.sync_then(());
+    ///         for (request, reply) in self.batch.drain(..) { cx.reply(request, reply) }
+    ///     }
+    /// }
+    /// assert!(System::of(1, |_| Counter::default()).model_check().holds());
+    /// ```
+    pub fn sync_then(&mut self, synced: A::Message) {
+        self.io.effect(Effect::SyncThen(Value::new(synced)));
     }
 
     /// The records on the disk, the oldest first.

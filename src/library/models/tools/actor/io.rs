@@ -5,8 +5,10 @@ use super::roles::Roles;
 use super::surroundings::Surroundings;
 use super::value::Value;
 use crate::cluster::{Request, Seen};
+use crate::encoding::Data;
 use std::collections::VecDeque;
 use std::panic::Location;
+use std::slice::from_ref;
 
 /// The most that the handlers of one step may do.
 const MOST: usize = 100_000;
@@ -31,6 +33,25 @@ pub enum Output {
 pub(super) enum Effect {
     Output(Output),
     Change(Change),
+    /// A sync, at whose end the node receives this message from itself.
+    SyncThen(Value),
+}
+
+impl Effect {
+    /// Appends bytes that are equal only for equal effects.
+    pub fn encode(&self, out: &mut Vec<u8>) {
+        let (kind, number, values): (u8, usize, &[Value]) = match self {
+            Self::Output(Output::Send(to, message)) => (0, *to, from_ref(message)),
+            Self::Output(Output::Reply(request, reply)) => (1, request.number(), from_ref(reply)),
+            Self::Output(Output::Refuse(request)) => (2, request.number(), &[]),
+            Self::Output(Output::Sync | Output::Timer(..)) => (3, 0, &[]),
+            Self::SyncThen(message) => (4, 0, from_ref(message)),
+            Self::Change(Change::Append(record)) => (5, 0, from_ref(record)),
+            Self::Change(Change::Rewrite(records)) => (6, records.len(), records),
+        };
+        (kind, number).write(out);
+        values.iter().for_each(|value| value.encode(out));
+    }
 }
 
 /// A timer that a step sets: its name, and its shortest and its longest delay.
@@ -77,8 +98,6 @@ pub(super) struct Io<'a> {
     pub effects: &'a mut VecDeque<Effect>,
     pub timers: &'a mut Vec<Timer>,
     pub outputs: &'a mut Vec<Output>,
-    /// The messages from the node to itself.
-    pub own: &'a mut VecDeque<Value>,
     /// The number of things that the handlers of this step have done.
     pub done: &'a mut usize,
 }
@@ -86,8 +105,8 @@ pub(super) struct Io<'a> {
 impl Io<'_> {
     /// The same outputs, borrowed for a shorter time.
     pub fn again(&mut self) -> Io<'_> {
-        let Self { node, roles, around, records, effects, timers, outputs, own, done } = self;
-        Io { node: *node, roles, around, records: *records, effects, timers, outputs, own, done }
+        let Self { node, roles, around, records, effects, timers, outputs, done } = self;
+        Io { node: *node, roles, around, records: *records, effects, timers, outputs, done }
     }
 
     fn count(&mut self) {
@@ -107,24 +126,28 @@ impl Io<'_> {
         );
         if to == self.node {
             self.count();
-            return self.own.push_back(message);
+            return self.around.own.push_back(message);
         }
         self.output(Output::Send(to, message));
     }
 
     pub fn output(&mut self, output: Output) {
-        self.count();
-        self.effects.push_back(Effect::Output(output));
+        self.effect(Effect::Output(output));
     }
 
     pub fn change(&mut self, change: Change) {
-        self.count();
-        self.effects.push_back(Effect::Change(change));
+        self.effect(Effect::Change(change));
     }
 
-    /// Sets a timer with a delay from `least` to `most`. Equal timers are cancelled if `replaces` is set.
+    #[inline]
+    pub fn effect(&mut self, effect: Effect) {
+        self.count();
+        self.effects.push_back(effect);
+    }
+
+    /// Sets a timer with a delay from `least` to `most`, in place of an equal one.
     #[track_caller]
-    pub fn set_timer(&mut self, value: Value, (least, most): (f64, f64), replaces: bool) {
+    pub fn set_timer(&mut self, value: Value, (least, most): (f64, f64)) {
         assert!(
             0.0 <= least && least <= most && most.is_finite(),
             "Context::set_timer: the delay must be a number of at least 0 or a rising range of such \
@@ -132,9 +155,7 @@ impl Io<'_> {
         );
         self.count();
         let (name, delay) = (Timer::name_of(&value), self.around.delay(least, most));
-        if replaces {
-            self.timers.retain(|timer| timer.name != name);
-        }
+        self.timers.retain(|timer| timer.name != name);
         self.around.seen.set |= Seen::kind(value.variant());
         self.timers.push(Timer {
             name,

@@ -29,11 +29,12 @@ mod printing;
 mod probe;
 mod program;
 mod promising;
+mod property;
 mod recorded;
 mod replay;
-mod replicas;
 mod roles;
 mod search;
+mod short_forms;
 mod shrink;
 mod simulated;
 mod simulation;
@@ -59,10 +60,8 @@ pub use moves::{NextStep, StepKind};
 pub use no_clients::NoClients;
 #[doc(hidden)]
 pub use probe::{Probe, Stop};
-pub use program::DataReplica;
+pub use property::Property;
 pub use replay::Replay;
-#[doc(hidden)]
-pub use replicas::AsReplica;
 pub use search::{Bounds, Coverage, ModelCheck, SearchEnd, StateSearch};
 pub use states::States;
 pub use system::System;
@@ -78,7 +77,7 @@ pub(crate) use policy::Policy;
 pub(crate) use simulation::Simulation;
 pub(crate) use usage::Usage;
 
-/// What a program needs to run nodes outside a simulation, as `Processes` does.
+/// What a program needs to run nodes outside a simulation, as `System::run` does.
 pub mod runtime {
     pub use super::disk::Change;
     pub use super::io::Output;

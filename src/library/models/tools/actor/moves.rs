@@ -128,7 +128,7 @@ impl World<'_> {
             let (mut node, mut around) = (self.nodes[step.node].clone(), self.surroundings(step));
             around.script = script;
             // A failure is reported when the step is taken.
-            let _ = checked(|| node.run(&event, &mut around, &mut vec![]));
+            let _ = checked(|| node.run(event.clone(), &mut around, &mut vec![]));
             variants.push(Given { choices: around.choices(), ..Given::default() });
             next = around.next_choices();
         }

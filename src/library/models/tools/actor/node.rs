@@ -44,6 +44,8 @@ pub struct Node {
     /// What the handlers have done since the sync that is in progress.
     pub(super) held: VecDeque<Effect>,
     pub(super) is_syncing: bool,
+    /// The messages that the node receives when that sync ends.
+    after_sync: Vec<Value>,
 }
 
 impl Clone for Node {
@@ -55,6 +57,7 @@ impl Clone for Node {
             disk: self.disk.clone(),
             timers: self.timers.clone(),
             held: self.held.clone(),
+            after_sync: self.after_sync.clone(),
             ..*self
         }
     }
@@ -73,6 +76,7 @@ impl Node {
             timers: vec![],
             held: VecDeque::new(),
             is_syncing: false,
+            after_sync: vec![],
         }
     }
 
@@ -81,58 +85,62 @@ impl Node {
     }
 
     /// Handles an event, and appends to `outputs` what leaves the node.
-    pub fn handle(&mut self, event: &Event, around: &mut Surroundings, outputs: &mut Vec<Output>) {
+    pub fn handle(&mut self, event: Event, around: &mut Surroundings, outputs: &mut Vec<Output>) {
         self.run(event, around, outputs);
         self.release(outputs);
     }
 
     /// Runs the handler of an event, and those of the messages that the node sends to itself.
-    pub(super) fn run(&mut self, event: &Event, around: &mut Surroundings, out: &mut Vec<Output>) {
-        let timer;
+    pub(super) fn run(&mut self, event: Event, around: &mut Surroundings, out: &mut Vec<Output>) {
+        let is_start = matches!(event, Event::Start);
         let cause = match event {
-            Event::Start => self.starts(),
-            Event::Request(request, call) => Cause::Request(*request, call),
+            Event::Start => Some(self.starts()),
+            Event::Request(request, call) => Some(Cause::Request(request, call)),
             Event::Message(from, message) => {
                 around.seen.has_arrived = true;
                 around.seen.handled |= Seen::kind(message.variant());
-                Cause::Message(*from, message)
+                Some(Cause::Message(from, message))
             }
             Event::Timer(name) => {
-                let Some(at) = self.earliest(*name) else { return };
-                timer = self.timers.remove(at).value;
+                let Some(at) = self.timers.iter().position(|it| it.name == name) else { return };
+                let timer = self.timers.remove(at).value;
                 around.seen.fired |= Seen::kind(timer.variant());
-                Cause::Timer(&timer)
+                Some(Cause::Message(self.number, timer))
             }
             Event::Synced => {
                 self.is_syncing = false;
-                return self.disk.sync();
+                self.disk.sync();
+                around.own.extend(self.after_sync.drain(..));
+                None
             }
         };
+
         let mut io = Io {
             node: self.number,
             roles: &self.roles,
             around,
-            records: matches!(event, Event::Start).then_some(&self.disk.synced),
+            records: is_start.then_some(&self.disk.synced),
             effects: &mut self.held,
             timers: &mut self.timers,
             outputs: out,
-            own: &mut VecDeque::new(),
             done: &mut 0,
         };
-        self.program.handle(cause, io.again());
+        if let Some(cause) = cause {
+            self.program.handle(cause, io.again());
+        }
         io.records = None;
-        while let Some(message) = io.own.pop_front() {
+        while let Some(message) = io.around.own.pop_front() {
             io.around.seen.handled |= Seen::kind(message.variant());
-            self.program.handle(Cause::Message(self.number, &message), io.again());
+            self.program.handle(Cause::Message(self.number, message), io.again());
         }
     }
 
-    fn starts(&mut self) -> Cause<'static> {
+    fn starts(&mut self) -> Cause {
         self.is_up = true;
         if !std::mem::replace(&mut self.has_run, true) {
             return Cause::Start;
         }
-        if self.program.is_persistent() {
+        if self.program.has_stable_storage() {
             return Cause::Restart;
         }
         self.program = (self.make)(self.number);
@@ -151,6 +159,11 @@ impl Node {
                     self.is_syncing = matches!(output, Output::Sync);
                     outputs.push(output);
                 }
+                Effect::SyncThen(message) => {
+                    self.is_syncing = true;
+                    self.after_sync.push(message);
+                    outputs.push(Output::Sync);
+                }
             }
         }
     }
@@ -158,27 +171,28 @@ impl Node {
     /// Lets the sync that has just begun do the work of all syncs that wait behind it (group commit). The messages and
     /// replies between those syncs stay held until it ends, so none leaves before the writes that preceded it are durable.
     pub(super) fn merge_syncs(&mut self) {
-        let is_sync = |effect: &Effect| matches!(effect, Effect::Output(Output::Sync));
+        let is_sync =
+            |effect: &Effect| matches!(effect, Effect::Output(Output::Sync) | Effect::SyncThen(_));
         let Some(last) = self.held.iter().rposition(is_sync) else { return };
-        let later = self.held.split_off(last);
+        let later = self.held.split_off(last + 1);
         for effect in std::mem::take(&mut self.held) {
             match effect {
                 Effect::Change(change) => self.disk.unsynced.push(change),
                 Effect::Output(Output::Sync) => {}
+                Effect::SyncThen(message) => self.after_sync.push(message),
                 output => self.held.push_back(output),
             }
         }
-        self.held.extend(later.into_iter().skip(1));
+        self.held.extend(later);
     }
 
-    /// The index of the earliest timer with this name. Only a replica can have several.
-    fn earliest(&self, name: u64) -> Option<usize> {
-        let named = self.timers.iter().enumerate().filter(|(_, timer)| timer.name == name);
-        named.min_by(|a, b| a.1.deadline.total_cmp(&b.1.deadline)).map(|(at, _)| at)
+    /// Whether a handler will run when the sync in progress ends.
+    pub(super) fn awaits_sync(&self) -> bool {
+        !self.after_sync.is_empty()
     }
 
     pub(super) fn timer(&self, name: u64) -> Option<&Timer> {
-        self.earliest(name).map(|at| &self.timers[at])
+        self.timers.iter().find(|timer| timer.name == name)
     }
 
     /// The timers that a step with these outputs has set, and has not cancelled.
@@ -190,11 +204,8 @@ impl Node {
         outputs.iter().filter_map(setting).collect()
     }
 
-    /// The text of a timer in pictures. Those of a replica are only numbers, and have none.
+    /// The text of a timer in pictures.
     pub(super) fn timer_text(&self, timer: &Value) -> String {
-        if self.is_persistent() {
-            return String::new();
-        }
         let label = self.program.message_label(timer);
         if label.is_empty() { timer.line() } else { label }
     }
@@ -216,6 +227,7 @@ impl Node {
         self.disk.crash(loses);
         self.timers.clear();
         self.held.clear();
+        self.after_sync.clear();
     }
 
     /// Replaces the node by one that has never run.
@@ -223,15 +235,19 @@ impl Node {
         *self = Self::new(self.number, self.roles.clone(), self.make.clone());
     }
 
-    /// Appends bytes that are equal only for nodes that behave alike, if timers may fire at any time. The node must not be
-    /// waiting for a sync.
+    /// Appends bytes that are equal only for nodes that behave alike, if timers may fire at any time.
     pub(super) fn encode(&self, out: &mut Vec<u8>) {
         (self.number, self.is_up, self.has_run).write(out);
         let mut timers: Vec<u64> = self.timers.iter().map(|timer| timer.name).collect();
         timers.sort_unstable();
         timers.write(out);
-        if self.is_up || self.is_persistent() {
+        if self.is_up || self.has_stable_storage() {
             self.program.encode(out);
+        }
+        if self.awaits_sync() {
+            (self.after_sync.len(), self.held.len()).write(out);
+            self.after_sync.iter().for_each(|message| message.encode(out));
+            self.held.iter().for_each(|effect| effect.encode(out));
         }
     }
 
@@ -246,25 +262,24 @@ impl Node {
         std::mem::take(&mut self.disk.unsynced)
     }
 
-    /// Puts the records of a real disk on that of a node that has not started.
-    pub fn set_records(&mut self, records: Vec<Value>) {
-        self.disk.synced = records;
+    /// Gives a node that has not started the records of a real disk. With stable storage, the last of them is its memory.
+    /// Returns whether they are valid.
+    pub fn recover(&mut self, records: Vec<Value>) -> bool {
+        if !self.has_stable_storage() {
+            self.disk.synced = records;
+            return true;
+        }
+        self.has_run = !records.is_empty();
+        records.last().is_none_or(|memory| self.program.decode(&memory.bytes()))
     }
 
-    /// Whether the memory counts as stored on disk, as that of a `Replica` does.
-    pub fn is_persistent(&self) -> bool {
-        self.program.is_persistent()
+    /// Whether the memory survives a crash.
+    pub fn has_stable_storage(&self) -> bool {
+        self.program.has_stable_storage()
     }
 
     /// Appends the encoded memory to `out`.
     pub fn memory(&self, out: &mut Vec<u8>) {
         self.program.encode(out);
-    }
-
-    /// Gives a persistent node that has not started the memory from before a crash. Returns whether
-    /// the bytes are valid.
-    pub fn set_memory(&mut self, bytes: &[u8]) -> bool {
-        self.has_run = self.program.decode(bytes);
-        self.has_run
     }
 }

@@ -5,6 +5,7 @@ use super::interface::Service;
 use super::io::Output;
 use super::node::{Event, Node};
 use super::observer::Observer;
+use super::property::Monitor;
 use super::simulated::simulate;
 use super::surroundings::Surroundings;
 use super::system::System;
@@ -97,13 +98,11 @@ impl<O> System<O> {
 }
 
 impl<O: Service> System<O> {
-    /// The system that the search runs. Its replicas' own properties are not checked, because that copies a whole log at each
-    /// step. Its simulations draw the same random numbers as its probes, so a live view can repeat a probe.
+    /// The system that the search runs. The search does not judge correctness, so it spares the actors' own properties.
     #[doc(hidden)]
     pub fn for_probing(&self) -> Self {
-        let mut system = Self::new();
-        (system.design, system.lists_calls) = (self.design.clone(), self.lists_calls);
-        Arc::make_mut(&mut system.design).monitor = None;
+        let mut system = self.clone();
+        Arc::make_mut(&mut system.design).monitor = Monitor::default();
         system
     }
 

@@ -5,7 +5,6 @@ use super::ledger::Entry;
 use super::links::Fate;
 use super::replay::Replay;
 use super::step::{Action, Step};
-use super::value::Value;
 use super::views::StepView;
 use super::world::World;
 use crate::cluster::{Cause, Countdown, Moment, Recording, Sent};
@@ -65,11 +64,6 @@ impl Replay {
 /// The moment of a step that has just been taken, without its messages and answers.
 fn moment(world: &World, step: &Step, view: StepView, letter: Option<usize>) -> Moment {
     let node = &world.nodes[step.node];
-    // A schedule names the timers of a replica by their numbers.
-    let timer_text = |timer: &Value| match node.is_persistent() {
-        true => format!("timer {timer:?}"),
-        false => node.timer_text(timer),
-    };
     let cause = match &step.action {
         Action::Start => Cause::Start,
         Action::Request { client, call, .. } => {
@@ -77,7 +71,7 @@ fn moment(world: &World, step: &Step, view: StepView, letter: Option<usize>) -> 
         }
         Action::Receive { .. } => letter.map_or(Cause::Unknown, Cause::Arrival),
         Action::Lose { .. } => Cause::Unknown,
-        Action::Timer(timer) => Cause::Timer(timer_text(timer)),
+        Action::Timer(timer) => Cause::Timer(node.timer_text(timer)),
         Action::Sync => Cause::Sync,
         Action::Crash { .. } => Cause::Crash,
         Action::Restart { .. } => Cause::Restart,
@@ -85,7 +79,7 @@ fn moment(world: &World, step: &Step, view: StepView, letter: Option<usize>) -> 
         Action::Wait(_) | Action::Stabilize | Action::End(_) => Cause::Remark(view.line.clone()),
     };
     let timers = node.timers.iter().map(|timer| Countdown {
-        text: timer_text(&timer.value),
+        text: node.timer_text(&timer.value),
         set: timer.set_in as f64,
         due: None,
     });

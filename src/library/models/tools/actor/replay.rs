@@ -190,7 +190,7 @@ impl Replay {
 
     /// The states of the nodes after the last step.
     pub fn states(&self) -> States<'_> {
-        States { nodes: self.nodes.iter().collect(), answered: self.ledger.answered }
+        States::new(&self.nodes, self.ledger.answered)
     }
 
     /// The steps that are possible next, node by node. There are none after a violated guarantee.

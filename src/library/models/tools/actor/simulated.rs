@@ -1,12 +1,13 @@
 //! The adapter through which the simulator runs the nodes of a system.
 
 use super::account::Account;
-use super::design::{Breach, Design, Monitor};
+use super::design::{Breach, Design};
 use super::interface::Service;
 use super::io::Output;
 use super::node::{Event, Node};
 use super::observer::Observer;
 use super::printing::silently;
+use super::property::Monitor;
 use super::states::States;
 use super::step::{Action, Given, Step};
 use super::surroundings::Surroundings;
@@ -14,7 +15,7 @@ use super::syncs::WaitingSyncs;
 use super::value::Value;
 use crate::cluster::{
     Calls, Clients, Ended, Input, LogEntry, Logs, Messages, NodeView, Nodes, Plan, Request, SYNC,
-    Setting, Timers, Turn, Watched, carry_out,
+    Setting, Turn, Watched, carry_out,
 };
 use pillars_core::sim::Rng;
 
@@ -54,7 +55,7 @@ struct Simulated<'a> {
     requests: &'a mut dyn Requests,
     around: Surroundings,
     outputs: Vec<Output>,
-    monitor: Option<Monitor>,
+    monitor: Monitor,
     account: Account<'a>,
     broken_step: Option<Breach>,
     started: usize,
@@ -83,7 +84,7 @@ pub(super) fn simulate<'a>(
         requests,
         around: Surroundings::default(),
         outputs: vec![],
-        monitor: design.monitor.as_ref().map(|make| make()),
+        monitor: design.monitor.clone(),
         account: Account::new(design, plan.scenario),
         broken_step: None,
         started: 0,
@@ -197,7 +198,9 @@ impl Nodes for Simulated<'_> {
             }
             let before = self.design.before_step(&self.nodes[node], &event);
             let held = self.nodes[node].held.len();
-            self.nodes[node].run(&event, around, &mut self.outputs);
+            // A message is not copied, so that its handler can have it.
+            let noted = (!matches!(event, Event::Message(..))).then(|| event.clone());
+            self.nodes[node].run(event, around, &mut self.outputs);
             self.waiting_syncs[node].add(self.nodes[node].held.range(held..));
             self.nodes[node].release(&mut self.outputs);
             self.broken_step =
@@ -205,7 +208,7 @@ impl Nodes for Simulated<'_> {
             if let Some(observer) = &mut self.observer {
                 observer.after(node, &self.nodes[node], around, &self.outputs);
             }
-            self.account.steps((node, &self.nodes[node]), &event, &self.outputs, around, turn.time);
+            self.account.steps((node, &self.nodes[node]), noted, &self.outputs, around, turn.time);
             if let Some(random) = around.random.take() {
                 turn.random = random;
             }
@@ -226,6 +229,7 @@ impl Nodes for Simulated<'_> {
         }
         if turn.begins_sync {
             self.begins_sync(node);
+            turn.records = self.nodes[node].disk.unsynced_records();
         }
         turn.is_syncing = self.nodes[node].is_syncing;
         turn.waiting_syncs = self.waiting_syncs[node].count;
@@ -286,10 +290,9 @@ impl Nodes for Simulated<'_> {
         self.design.view(&self.nodes[node])
     }
 
-    fn timers(&self, node: usize) -> Option<Vec<(u64, String)>> {
+    fn timers(&self, node: usize) -> Vec<(u64, String)> {
         let node = &self.nodes[node];
-        let named = node.timers.iter().map(|it| (it.name, node.timer_text(&it.value)));
-        (!node.is_persistent()).then(|| named.collect())
+        node.timers.iter().map(|it| (it.name, node.timer_text(&it.value))).collect()
     }
 
     fn due_timer(&self, node: usize, name: u64, clock: f64) -> Option<String> {
@@ -301,20 +304,19 @@ impl Nodes for Simulated<'_> {
         name == SYNC || self.nodes[node].timer(name).is_some()
     }
 
-    fn memories(&self) -> Option<Vec<u8>> {
+    fn memories(&self) -> Vec<u8> {
         let mut bytes = vec![];
         self.nodes.iter().for_each(|node| node.memory(&mut bytes));
-        Some(bytes)
+        bytes
     }
 
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)> {
-        let own = self.monitor.as_mut().and_then(|monitor| monitor(node, &self.nodes));
-        let own = own.or(self.broken_step.take());
+        let states = States::new(&self.nodes, self.answered);
+        let own = self.monitor.breach(node, &states).or(self.broken_step.take());
         let has_conditions = !self.design.invariants.is_empty() || !self.design.promises.is_empty();
         if own.is_some() || !has_conditions || self.started < self.nodes.len() {
             return own;
         }
-        let states = States { nodes: self.nodes.iter().collect(), answered: self.answered };
         self.account.sees(&states);
         self.design.broken_invariant(&states)
     }
@@ -323,10 +325,7 @@ impl Nodes for Simulated<'_> {
         self.requests
     }
 
-    /// The timers of replicas are measured by the simulator.
-    fn watched(&mut self, timers: Timers) -> Watched {
-        let states = States { nodes: self.nodes.iter().collect(), answered: self.answered };
-        let watched = self.account.closed(&states, self.around.seen);
-        if self.nodes[0].is_persistent() { Watched { timers, ..watched } } else { watched }
+    fn watched(&mut self) -> Watched {
+        self.account.closed(&States::new(&self.nodes, self.answered), self.around.seen)
     }
 }

@@ -45,10 +45,6 @@ impl<'a, O: Service> Simulation<'a, O> {
 }
 
 impl<O: Service> Protocol<O> for Simulation<'_, O> {
-    fn has_replicas(&self) -> bool {
-        self.design.has_replicas()
-    }
-
     fn has_menu(&self) -> bool {
         self.menu.is_some()
     }

@@ -7,11 +7,42 @@ use std::any::{Any, type_name};
 /// The states of a system's nodes at one moment, for an invariant or for the goal of a search. A
 /// node that is down has no state.
 pub struct States<'a> {
-    pub(super) nodes: Vec<&'a Node>,
+    pub(super) nodes: Nodes<'a>,
     pub(super) answered: usize,
 }
 
+/// A run has its nodes side by side, and need not list them at each step. A search gathers them from its tables.
+#[derive(Clone, Copy)]
+pub(super) enum Nodes<'a> {
+    Adjacent(&'a [Node]),
+    Gathered(&'a [&'a Node]),
+}
+
+impl<'a> Nodes<'a> {
+    pub fn len(self) -> usize {
+        match self {
+            Self::Adjacent(nodes) => nodes.len(),
+            Self::Gathered(nodes) => nodes.len(),
+        }
+    }
+
+    pub fn get(self, node: usize) -> Option<&'a Node> {
+        match self {
+            Self::Adjacent(nodes) => nodes.get(node),
+            Self::Gathered(nodes) => nodes.get(node).copied(),
+        }
+    }
+
+    pub fn iter(self) -> impl Iterator<Item = &'a Node> + Clone {
+        (0..self.len()).filter_map(move |node| self.get(node))
+    }
+}
+
 impl<'a> States<'a> {
+    pub(super) const fn new(nodes: &'a [Node], answered: usize) -> Self {
+        Self { nodes: Nodes::Adjacent(nodes), answered }
+    }
+
     /// The nodes of the type `A` that are up, in the order of their numbers.
     ///
     /// # Panics
@@ -41,7 +72,12 @@ impl<'a> States<'a> {
             short(type_name::<A>()),
             self.nodes.len()
         );
-        found.filter(|_| self.nodes[node].is_up)
+        found.filter(|_| self.nodes.get(node).is_some_and(|it| it.is_up))
+    }
+
+    /// The number of nodes, including those that are down.
+    pub fn count(&self) -> usize {
+        self.nodes.len()
     }
 
     /// The number of requests that have got a reply.

@@ -1,7 +1,9 @@
 //! What a handler can learn besides its event: clocks and random choices.
 
+use super::value::Value;
 use crate::cluster::Seen;
 use pillars_core::sim::Rng;
+use std::collections::VecDeque;
 
 /// The clocks and the source of choices for one step of a node. It records what the step has used,
 /// so that the step can be repeated.
@@ -18,8 +20,7 @@ pub struct Surroundings {
     pub(super) expired: usize,
     /// The first choices, if they are given.
     pub(super) script: Vec<usize>,
-    /// Each choice that was made, with the number of its options. The seed of a replica has 0, because its options
-    /// cannot be enumerated.
+    /// Each choice that was made, with the number of its options.
     pub(super) chosen: Vec<(usize, usize)>,
     pub(super) has_read_now: bool,
     pub(super) has_read_wall: bool,
@@ -27,23 +28,22 @@ pub struct Surroundings {
     pub(super) step: usize,
     /// The kinds of message and timer of all steps with these surroundings.
     pub(super) seen: Seen,
+    /// The messages that the node has sent to itself in this step, and has yet to handle.
+    pub(super) own: VecDeque<Value>,
 }
-
-/// The number of seeds among which that of a replica's step is drawn.
-const SEEDS: usize = 1 << 20;
 
 impl Surroundings {
     /// Forgets what the last step has used.
     pub fn clear(&mut self) {
         self.chosen.clear();
+        self.own.clear();
         (self.has_read_now, self.has_read_wall) = (false, false);
     }
 
     pub(super) fn choose(&mut self, options: usize) -> usize {
-        let range = if options == 0 { SEEDS } else { options };
         let choice = match (self.script.get(self.chosen.len()), &mut self.random) {
-            (Some(choice), _) => (*choice).min(range - 1),
-            (None, Some(random)) => random.below(range),
+            (Some(choice), _) => (*choice).min(options - 1),
+            (None, Some(random)) => random.below(options),
             (None, None) => 0,
         };
         self.chosen.push((choice, options));

@@ -19,6 +19,7 @@ impl WaitingSyncs {
                 Effect::Output(Output::Sync) => {
                     self.count += usize::from(std::mem::take(&mut self.has_written));
                 }
+                Effect::SyncThen(_) => (self.count, self.has_written) = (self.count + 1, false),
                 Effect::Output(_) => {}
             }
         }

@@ -6,19 +6,20 @@ use super::interface::{Actor, Service};
 use super::node::{Make, Node};
 use super::object::Typed;
 use super::policy::Policy;
-use super::program::{Acting, DataReplica};
+use super::program::program_of;
+use super::property::Monitor;
 use super::replay::Replay;
-use super::replicas::{DirectRun, Initial, MessageType, Replicas};
 use super::roles::NODE;
 use super::search::{ModelCheck, StateSearch};
 use super::simulation::Simulation;
 use super::value::{Value, short};
 use crate::cluster::{Outcome, Protocol, Scenario, ScenarioResults, SpaceTime};
+use crate::encoding::Data;
 use crate::fuzz::{Consistency, Fuzzer, mark_inventions};
 use crate::model_check::promises::Promises;
 use pillars_core::checks::within;
 use pillars_core::sim::{Rng, Trials, replicate};
-use std::any::Any;
+use std::any::{TypeId, type_name};
 use std::fmt;
 use std::marker::PhantomData;
 use std::ops::Range;
@@ -77,8 +78,6 @@ const MOST: usize = 1000;
 /// ```
 pub struct System<O> {
     pub(super) design: Arc<Design>,
-    /// The [`DirectRun`] of the library's replicas, if they are the only nodes.
-    direct_run: Option<Arc<dyn Any + Send + Sync>>,
     /// Whether simulations make the calls that the design lists. The usual calls are only listed for the checkers.
     pub(super) lists_calls: bool,
     of: PhantomData<fn() -> O>,
@@ -86,7 +85,7 @@ pub struct System<O> {
 
 impl<O> Clone for System<O> {
     fn clone(&self) -> Self {
-        Self { design: self.design.clone(), direct_run: self.direct_run.clone(), ..*self }
+        Self { design: self.design.clone(), ..*self }
     }
 }
 
@@ -140,20 +139,18 @@ impl<O: Service> System<O> {
             explanation: None,
             answers_every_call: false,
             states_liveness: false,
-            monitor: None,
+            monitor: Monitor::default(),
             menu: None,
             fuzzer: Fuzzer::new().consistency(strongest),
             policy: Policy::default(),
         };
-        Self { design: Arc::new(design), direct_run: None, lists_calls: false, of: PhantomData }
+        Self { design: Arc::new(design), lists_calls: false, of: PhantomData }
     }
 
     /// A system of `nodes` actors that all have the same role. `actor(k)` makes the initial state of
     /// node k.
     ///
-    /// The nodes may also be one of the library's stores: `Abd`, `Dynamo`, `LastWriterWins`, `MultiPaxos`,
-    /// `Raft`, or any other of its replicas. Such a store has no disk, but keeps in a crash what its
-    /// protocol would have written there. A simulation also checks the store's own safety properties.
+    /// The library's stores are actors too: `Abd`, `Dynamo`, `LastWriterWins`, `MultiPaxos`, `Raft` and others.
     ///
     /// ```
     /// # use pillars_core::sim::Trials;
@@ -163,9 +160,6 @@ impl<O: Service> System<O> {
     /// let results = System::of(3, Abd::new).simulate(&crash, Trials::runs(10));
     /// assert_eq!(results.linearizable().mean, 1.0);
     /// ```
-    ///
-    /// If you add an invariant or [`calls`](System::calls) to one of the library's stores, its simulation is
-    /// slower and draws other random numbers.
     ///
     /// # Panics
     /// If there are no nodes, or more than 1,000.
@@ -177,24 +171,6 @@ impl<O: Service> System<O> {
         Self::new().role(NODE, nodes, actor)
     }
 
-    /// A system of `nodes` replicas. A `Replica` has no disk: its whole state survives a crash,
-    /// and then its `restart` is called. The model checker gives it fixed random numbers, and does
-    /// not check its own `properties`, which remember the past.
-    ///
-    /// Use it for a `Replica` of your own. The library's stores need only [`System::of`].
-    ///
-    /// # Panics
-    /// If there are no nodes, or more than 1,000.
-    #[track_caller]
-    pub fn of_replicas<R: DataReplica<Object = O>>(
-        nodes: usize,
-        replica: impl Fn(usize) -> R + Send + Sync + 'static,
-    ) -> Self {
-        // The direct run draws other random numbers than such systems have always had.
-        let system = Self::new().with_replicas(NODE, nodes, Replicas::of(nodes, Arc::new(replica)));
-        Self { direct_run: None, ..system }
-    }
-
     /// Adds `nodes` actors in a role such as "shard". `actor(k)` makes the initial state of node k.
     /// Nodes are numbered from 0 through all roles, and clients call the nodes of the first role.
     ///
@@ -203,37 +179,16 @@ impl<O: Service> System<O> {
     /// another type of message.
     #[track_caller]
     pub fn role<A: Actor<Object = O>>(
-        self,
+        mut self,
         name: &str,
         nodes: usize,
         actor: impl Fn(usize) -> A + Send + Sync + 'static,
     ) -> Self {
-        let actor: Initial<A> = Arc::new(actor);
-        if let Some(replicas) = Replicas::behind(nodes, &actor) {
-            return self.with_replicas(name, nodes, replicas);
-        }
-        let make: Make = Arc::new(move |node| Box::new(Acting(actor(node))));
-        self.with_role(name, nodes, make, &MessageType::of::<A::Message>())
-    }
-
-    #[track_caller]
-    #[inline(never)]
-    fn with_replicas(self, name: &str, nodes: usize, replicas: Replicas) -> Self {
-        assert!(
-            self.roles().is_empty(),
-            "System::role: the nodes of a store from the library must all be in the first role, but {name:?} comes \
-             later; use System::of"
-        );
-        let mut system = self.with_role(name, nodes, replicas.make, &replicas.message);
-        Arc::make_mut(&mut system.design).monitor = replicas.monitor;
-        // A direct run does not know the names of roles.
-        Self { direct_run: (name == NODE).then_some(replicas.direct_run), ..system }
-    }
-
-    #[track_caller]
-    fn with_role(mut self, name: &str, nodes: usize, make: Make, message: &MessageType) -> Self {
-        add_role(Arc::make_mut(&mut self.design), name, nodes, make, message);
-        Self { direct_run: None, ..self }
+        let design = Arc::make_mut(&mut self.design);
+        let make: Make = Arc::new(move |node| program_of(actor(node)));
+        add_role(design, name, nodes, make, &MessageType::of::<A::Message>());
+        design.monitor.add::<A>();
+        self
     }
 
     /// Sets the calls among which simulations, the fuzzer, the model checker and the player choose.
@@ -293,7 +248,7 @@ impl<O: Service> System<O> {
     pub fn simulate(&self, scenario: &Scenario, trials: Trials) -> ScenarioResults<O> {
         let scenario = self.fitted("System::simulate", scenario).reseeded(trials.seed).packing();
         let mut runs =
-            replicate(trials.replications, |number| self.simulated_run(&scenario, number));
+            replicate(trials.replications, |number| self.simulation().run(&scenario, number));
         mark_inventions(self.design.fuzzer.consistency, &mut runs);
         ScenarioResults::of(&scenario, runs)
     }
@@ -306,7 +261,7 @@ impl<O: Service> System<O> {
     #[inline(never)]
     pub fn outcome(&self, scenario: &Scenario, run: u64) -> Outcome<O> {
         let scenario = self.fitted("System::outcome", scenario);
-        let mut outcome = self.simulated_run(&scenario, run);
+        let mut outcome = self.simulation().run(&scenario, run);
         mark_inventions(self.design.fuzzer.consistency, slice::from_mut(&mut outcome));
         outcome
     }
@@ -353,19 +308,9 @@ impl<O: Service> System<O> {
     #[inline(never)]
     pub fn trace(&self, scenario: &Scenario, run: u64) -> (Outcome<O>, SpaceTime) {
         let scenario = self.fitted("System::trace", scenario);
-        let (mut outcome, diagram) = match self.direct_run() {
-            Some(direct_run) => direct_run(&scenario, run, true),
-            None => self.simulation().trace(&scenario, run),
-        };
+        let (mut outcome, diagram) = self.simulation().trace(&scenario, run);
         mark_inventions(self.design.fuzzer.consistency, slice::from_mut(&mut outcome));
         (outcome, diagram)
-    }
-
-    fn simulated_run(&self, scenario: &Scenario, run: u64) -> Outcome<O> {
-        match self.direct_run() {
-            Some(direct_run) => direct_run(scenario, run, false).0,
-            None => self.simulation().run(scenario, run),
-        }
     }
 
     pub(super) fn simulation(&self) -> Simulation<'_, O> {
@@ -374,14 +319,6 @@ impl<O: Service> System<O> {
         } else {
             Simulation::of(&self.design)
         }
-    }
-
-    /// The faster way to simulate the library's replicas, which gives the runs of `Scenario::survey`. It knows
-    /// neither the invariants of a system nor its calls.
-    fn direct_run(&self) -> Option<&DirectRun<O>> {
-        let has_invariants =
-            !self.design.invariants.is_empty() || !self.design.step_invariants.is_empty();
-        self.direct_run.as_ref().filter(|_| !has_invariants && !self.lists_calls)?.downcast_ref()
     }
 
     #[track_caller]
@@ -457,6 +394,23 @@ impl<O: Service> System<O> {
         let has_nodes = self.design.roles.nodes() > 0;
         assert!(has_nodes, "{place}: the system has no nodes; add some with System::role");
         &self.design
+    }
+}
+
+/// The name of a type of messages, and what identifies it.
+struct MessageType {
+    id: TypeId,
+    name: &'static str,
+    variants: &'static [&'static str],
+}
+
+impl MessageType {
+    fn of<Message: Data + 'static>() -> Self {
+        Self {
+            id: TypeId::of::<Message>(),
+            name: type_name::<Message>(),
+            variants: Message::VARIANTS,
+        }
     }
 }
 

@@ -92,10 +92,6 @@ impl<O: Service> Protocol<O> for Thinned<'_, O> {
         self.once(|simulation| simulation.follow(schedule, is_drawn)).0
     }
 
-    fn has_replicas(&self) -> bool {
-        Simulation::<O>::checked(self.design).has_replicas()
-    }
-
     fn owes(&self) -> bool {
         Simulation::<O>::checked(self.design).owes()
     }

@@ -106,14 +106,13 @@ pub(super) struct Timetable {
 }
 
 impl Timetable {
-    /// The timetable before the start, or `None` if the deadlines of this system cannot be followed. A replica draws its delays
-    /// itself.
+    /// The timetable before the start, or `None` if the deadlines of this system cannot be followed.
     pub fn new(design: &Design) -> Option<Self> {
         let (nodes, is_synchronous) = (design.roles.nodes(), design.fuzzer.timers_wait());
         let drifts = design.fuzzer.allows(FaultKind::ClockDrift);
         let zones = vec![Zone::new(); if is_synchronous && drifts { 1 + nodes } else { 1 }];
         let in_step = (is_synchronous && !drifts).then(Vec::new);
-        (nodes <= MOST && !design.has_replicas()).then_some(Self { zones, in_step })
+        (nodes <= MOST).then_some(Self { zones, in_step })
     }
 
     /// Takes note of a step of a node that sets some timers, and after which it has the timers `left`.

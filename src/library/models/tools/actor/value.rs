@@ -93,6 +93,23 @@ impl Value {
         self.get().unwrap_or_else(|| self.is_not(type_name::<T>()))
     }
 
+    /// The same, without a copy if nobody else has the payload.
+    pub(super) fn unwrapped<T: Payload>(self) -> T {
+        if !(&*self.0 as &dyn Any).is::<T>() {
+            return self.expect();
+        }
+        let any: Arc<dyn Any + Send + Sync> = self.0;
+        any.downcast().map_or_else(|_| unreachable!("it has this type"), Arc::unwrap_or_clone)
+    }
+
+    /// Calls a function with the payload, whose type the system guarantees.
+    pub(super) fn with<T: Payload, R>(&self, function: impl FnOnce(&T) -> R) -> R {
+        match (&*self.0 as &dyn Any).downcast_ref() {
+            Some(payload) => function(payload),
+            None => function(&self.expect()),
+        }
+    }
+
     #[cold]
     fn is_not(&self, wanted: &str) -> ! {
         panic!("a {} cannot be read as a {}", short(self.type_name()), short(wanted))
@@ -118,7 +135,8 @@ impl Value {
         format!("{self:?}").replace('\n', " ").trim_end().to_owned()
     }
 
-    pub(super) fn bytes(&self) -> Vec<u8> {
+    /// The encoded payload.
+    pub fn bytes(&self) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(64);
         self.encode(&mut bytes);
         bytes

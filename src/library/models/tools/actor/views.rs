@@ -61,7 +61,9 @@ impl Design {
             Effect::Output(Output::Send(to, it)) => format!("to {}: {it:?}", self.roles.name(*to)),
             Effect::Output(Output::Reply(_, it)) => format!("reply {}", self.object.reply_text(it)),
             Effect::Output(Output::Refuse(_)) => "refuse".to_owned(),
-            Effect::Output(Output::Sync | Output::Timer(..)) => "sync".to_owned(),
+            Effect::Output(Output::Sync | Output::Timer(..)) | Effect::SyncThen(_) => {
+                "sync".to_owned()
+            }
         }
     }
 

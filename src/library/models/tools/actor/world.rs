@@ -1,12 +1,13 @@
 //! A run without time, in which somebody else chooses each step: a reader, a schedule or a checker.
 
-use super::design::{Breach, Design, Monitor};
+use super::design::{Breach, Design};
 use super::drawing::Drawing;
 use super::io::{Effect, Output, Timer};
 use super::ledger::Ledger;
 use super::links::Letter;
 use super::node::{Event, Node};
 use super::printing::{checked, replayed};
+use super::property::Monitor;
 use super::states::States;
 use super::step::{Action, Given, Step};
 use super::surroundings::Surroundings;
@@ -74,7 +75,7 @@ pub(super) struct World<'a> {
     pub timetable: Option<Timetable>,
     /// The source of the choices that a step is not given, and of random delays. Without it, the least are taken.
     pub random: Option<Rng>,
-    monitor: Option<Monitor>,
+    monitor: Monitor,
     auditor: Auditor,
     pub obligations: Obligations<usize>,
     pub calls: Vec<Call>,
@@ -100,12 +101,10 @@ impl Design {
 
 impl<'a> World<'a> {
     pub fn unstarted(design: &'a Design, is_drawn: bool) -> Self {
-        // A replica may discard entries without saying so.
-        let indexes = if design.has_replicas() { Indexes::UntilCompaction } else { Indexes::Exact };
         Self {
             design,
             nodes: design.nodes(),
-            auditor: Auditor::new(&design.roles.sizes(), indexes, usize::MAX),
+            auditor: Auditor::new(&design.roles.sizes(), Indexes::Exact, usize::MAX),
             letters: vec![],
             ledger: Ledger::default(),
             crashes: vec![],
@@ -119,7 +118,7 @@ impl<'a> World<'a> {
             has_read_clock: false,
             timetable: design.fuzzer.timers_wait().then(|| Timetable::new(design)).flatten(),
             random: None,
-            monitor: design.monitor.as_ref().map(|make| make()),
+            monitor: design.monitor.clone(),
             obligations: Obligations::new(design.promises.at_start()),
             calls: vec![],
             are_faults_over: false,
@@ -150,7 +149,7 @@ impl<'a> World<'a> {
         world
     }
 
-    /// A copy that lists only the steps from here on, and does not check a replica's own properties.
+    /// A copy that lists only the steps from here on.
     pub fn fork(&self) -> Self {
         Self {
             nodes: self.nodes.clone(),
@@ -164,7 +163,7 @@ impl<'a> World<'a> {
             clocks: self.clocks.clone(),
             timetable: self.timetable.clone(),
             random: self.random.clone(),
-            monitor: None,
+            monitor: self.monitor.clone(),
             auditor: self.auditor.clone(),
             obligations: self.obligations.clone(),
             calls: self.calls.clone(),
@@ -175,7 +174,7 @@ impl<'a> World<'a> {
     }
 
     pub fn states(&self) -> States<'_> {
-        States { nodes: self.nodes.iter().collect(), answered: self.ledger.answered }
+        States::new(&self.nodes, self.ledger.answered)
     }
 
     /// The messages that are in flight to nodes that are up, the oldest first.
@@ -328,7 +327,7 @@ impl<'a> World<'a> {
         around.random = self.random.take();
         let node = &mut self.nodes[from];
         let (held, before) = (node.held.len(), self.design.before_step(node, event));
-        let handler = || node.run(event, &mut around, &mut outputs);
+        let handler = || node.run(event.clone(), &mut around, &mut outputs);
         let handled = if self.drawing.is_some() {
             let (handled, printed) = replayed(handler);
             self.traces = Traces { effects: node.held.range(held..).cloned().collect(), printed };
@@ -413,7 +412,7 @@ impl<'a> World<'a> {
             return None;
         }
         let has_invariants = has_started && !design.invariants.is_empty();
-        let own = self.monitor.as_mut().and_then(|monitor| monitor(node, &self.nodes));
+        let own = self.monitor.breach(node, &States::new(&self.nodes, self.ledger.answered));
         let is_due = has_new_history && self.judges_history;
         own.or_else(|| self.audit(node))
             .or_else(|| has_invariants.then(|| design.broken_invariant(&self.states()))?)

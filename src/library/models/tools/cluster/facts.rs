@@ -1,8 +1,8 @@
 //! The measures of a run. They are computed once, where the type of the object is known, and can then be used without
 //! that type.
 
+use super::broken::Broken;
 use super::outcome::{Asked, Outcome};
-use super::property::Broken;
 use super::spread::Spread;
 use crate::consistency::{Operation, Specification};
 use std::collections::BTreeMap;

@@ -1,9 +1,9 @@
 //! The fate of each request in a history, for results over time.
 
+use super::broken::{Broken, NO_INVENTION};
 use super::kinds::kind_of;
 use super::misses::stale_operations;
 use super::outcome::{Asked, Course, Outcome};
-use super::property::{Broken, NO_INVENTION};
 use super::workload::Workload;
 use crate::consistency::{End, History};
 use pillars_core::latency::Latency;

@@ -1,26 +1,26 @@
 //! The logs of a run's nodes, as diagrams and an audit see them.
 
-/// An entry of a replica's log, as a diagram shows it.
+/// An entry of a node's log, as a diagram shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogEntry {
     /// The term of the leader that created the entry.
     pub term: u64,
-    /// Whether the replica knows that the entry is committed.
+    /// Whether the node knows that the entry is committed.
     pub is_committed: bool,
 }
 
-/// A replica's log from a point in time, until its next change.
+/// A node's log from a point in time, until its next change.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LogChange {
     /// The time of the change, in milliseconds.
     pub time: f64,
-    /// The number of the replica, from 0.
+    /// The number of the node, from 0.
     pub node: usize,
     /// All entries of the log after the change.
     pub entries: Vec<LogEntry>,
 }
 
-/// The log of each replica at `time`, in milliseconds, from the changes of all logs.
+/// The log of each node at `time`, in milliseconds, from the changes of all logs.
 pub fn logs_at(changes: &[LogChange], time: f64) -> Vec<Vec<LogEntry>> {
     let nodes = changes.iter().map(|change| change.node + 1).max().unwrap_or(0);
     let mut logs = vec![vec![]; nodes];

@@ -1,5 +1,5 @@
 //! The part of the simulation that is independent of the protocol: time, the network and faults. A message is only a
-//! number here; the code that runs the replicas stores its content.
+//! number here; the code that runs the nodes stores its content.
 
 use super::adversary::Adversary;
 use super::event::Event;
@@ -137,12 +137,12 @@ impl<'a> Machine<'a> {
         jumps.fold(self.clock(node), |time, jump| time + jump.by)
     }
 
-    /// Begins a sync of a node's disk. Its completion is a timer named [`SYNC`].
-    pub fn sync(&mut self, node: usize) {
+    /// Begins a sync of so many records on a node's disk. Its completion is a timer named [`SYNC`].
+    pub fn sync(&mut self, node: usize, records: usize) {
         if self.holds(Happens::Rings { node, name: SYNC }, node).is_none() {
             let slowness = self.saboteur.as_ref().map_or(1.0, |saboteur| saboteur.disk());
-            let delay =
-                slowness * self.scenario.pace.network * self.disk.next() * self.slowness(node);
+            let time = self.disk.next() + self.scenario.record_time * records as f64;
+            let delay = slowness * self.scenario.pace.network * time * self.slowness(node);
             let life = self.nodes[node].life;
             self.schedules(delay, Event::Timer { node: node as u16, life, name: SYNC });
         }
@@ -163,10 +163,6 @@ impl<'a> Machine<'a> {
         }
         if let Some(adversary) = &mut self.adversary {
             adversary.sends(from, to);
-        }
-        if from == to {
-            self.schedules(0.0, Event::Message { from: from as u16, to: to as u16, message });
-            return 1;
         }
         if self.saboteur.is_some() {
             return self.routes(from, to, message, kind());
@@ -340,7 +336,7 @@ impl<'a> Machine<'a> {
                     let (from, to) = (from as usize, to as usize);
                     // A message is also lost if its link was cut while the message was in flight.
                     let is_cut = self.cut[from * self.nodes.len() + to] > 0
-                        || self.saboteur.as_ref().is_some_and(|it| it.drops(from, to, message));
+                        || self.saboteur.as_ref().is_some_and(|it| it.drops(from, to));
                     if is_cut || self.nodes[to].down > 0 {
                         return Some(Happens::Lost { message });
                     }

@@ -41,11 +41,6 @@ impl<M: Clone> Messages<M> {
         self.kept[at as usize].as_ref().map(|(message, _)| message)
     }
 
-    /// A number for the variant of a message.
-    pub fn kind(&self, at: u32) -> u64 {
-        self.get(at).map_or(0, variant_of)
-    }
-
     pub fn keep(&mut self, message: M) -> u32 {
         match self.free.pop() {
             Some(at) => {

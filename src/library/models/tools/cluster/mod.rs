@@ -1,17 +1,17 @@
-//! Simulates a cluster: replicas that are state machines, a network that delays, loses and
+//! Simulates a cluster: nodes that are state machines, a network that delays, loses and
 //! duplicates messages, faults on a schedule, and clients that record the history of their
 //! operations.
 //!
 //! Time is virtual and in milliseconds. A run depends only on the scenario, its seed and the number
 //! of the run.
 
-mod adapter;
 mod adversary;
 mod archive;
 mod audit;
 mod auditor;
 mod bottleneck;
 mod brief;
+mod broken;
 mod clients;
 mod counter_misses;
 mod demand;
@@ -36,15 +36,13 @@ mod outcome;
 mod pace;
 mod packed_reads;
 mod probing;
-mod property;
 mod protocol;
 mod recorder;
 mod recording;
 mod redrawn;
 mod registers;
 mod replay;
-mod replica;
-mod responses;
+mod request;
 mod results;
 mod run;
 mod sabotage;
@@ -57,8 +55,6 @@ mod serving;
 mod set_misses;
 mod set_order;
 mod setting;
-mod simpler;
-mod simulate;
 mod spacetime;
 mod spread;
 mod striking;
@@ -73,6 +69,7 @@ mod workload;
 
 #[doc(hidden)]
 pub use bottleneck::overloaded_disk;
+pub use broken::Broken;
 pub use facts::Facts;
 #[doc(hidden)]
 pub use fates::observed;
@@ -83,24 +80,23 @@ pub use misses::Misses;
 pub use outcome::{Asked, Outcome};
 #[doc(hidden)]
 pub use probing::Conditions;
-pub use property::{Broken, Property};
 pub use recording::{Cause, Countdown, Moment, NodeView, Recording, Sent};
-pub use replica::{CallOf, Effects, Outbox, Replica, ReplyOf, Request};
+pub use request::Request;
 pub use results::{Measured, ScenarioResults};
 pub use scenario::Scenario;
-pub use schedule::Schedule;
+pub(crate) use schedule::Schedule;
 pub use setting::Setting;
 pub use spacetime::{Arrow, During, LocalEvent, SpaceTime};
 pub use workload::Workload;
 #[doc(hidden)]
 pub use {spread::Spread, visibility::Visibility};
 
-pub(crate) use adapter::Replicated;
-#[doc(hidden)]
-pub use adapter::{follow, run, several, trace};
 pub(crate) use audit::{Indexes, REPLACED};
 pub(crate) use auditor::Auditor;
 pub(crate) use brief::{arrow_label, brief};
+#[doc(hidden)]
+pub use broken::note_place_of_panic;
+pub(crate) use broken::{FLOODS, NO_INVENTION, PANICS, RETURNS, caught, panicked};
 pub(crate) use clients::{Asking, Calls, Clients, Load};
 pub(crate) use faults::Attack;
 pub(crate) use kept::{KEPT, retention};
@@ -109,14 +105,9 @@ pub(crate) use logs::Logs;
 pub(crate) use messages::{Messages, variant_of};
 pub(crate) use nodes::{Input, Nodes, SYNC, Turn};
 pub(crate) use pace::{Pace, Timers};
-#[doc(hidden)]
-pub use property::note_place_of_panic;
-pub(crate) use property::{FLOODS, NO_INVENTION, PANICS, RETURNS, caught};
 pub(crate) use protocol::Protocol;
 #[doc(hidden)]
 pub use registers::unordered;
-#[doc(hidden)]
-pub use replica::compiled_here;
 pub(crate) use run::{Ended, Plan, carry_out};
 pub(crate) use swarm::{Swarm, Theme, log_uniform, shuffled};
 pub(crate) use watched::{Debt, Seen, Watched};

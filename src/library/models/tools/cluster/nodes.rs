@@ -3,7 +3,6 @@
 
 use super::clients::Clients;
 use super::logs::Logs;
-use super::pace::Timers;
 use super::recording::NodeView;
 use super::setting::Setting;
 use super::watched::Watched;
@@ -58,6 +57,8 @@ pub(crate) struct Turn {
     pub replies: Vec<usize>,
     pub refusals: Vec<usize>,
     pub begins_sync: bool,
+    /// The number of records in the sync that begins.
+    pub records: usize,
     /// Whether the node waits for its disk. Its memory is then ahead of what others can have seen.
     pub is_syncing: bool,
     /// The syncs that wait behind the one in progress.
@@ -78,6 +79,7 @@ impl Turn {
             replies: vec![],
             refusals: vec![],
             begins_sync: false,
+            records: 0,
             is_syncing: false,
             waiting_syncs: 0,
         }
@@ -93,7 +95,7 @@ pub(crate) trait Nodes: Logs {
     fn step(&mut self, input: Input, turn: &mut Turn);
 
     /// Tells a node that it has crashed.
-    fn crash(&mut self, _node: usize, _random: &mut Rng, _time: f64) {}
+    fn crash(&mut self, node: usize, random: &mut Rng, time: f64);
 
     /// Sets how many copies of a message that has just been sent are in flight, if it is not one.
     fn copies(&mut self, message: u32, copies: u32);
@@ -113,44 +115,28 @@ pub(crate) trait Nodes: Logs {
     fn message_label(&self, node: usize, message: u32) -> String;
 
     /// What a message that arrives at this node costs it, as a multiple of its service time.
-    fn service_factor(&self, _node: usize, _message: u32) -> f64 {
-        1.0
-    }
+    fn service_factor(&self, node: usize, message: u32) -> f64;
 
     /// The state of a node that is up.
-    fn view(&self, node: usize) -> NodeView {
-        let (name, label, (compacted, entries)) =
-            (self.name(node), self.label(node), self.log(node));
-        NodeView { name, is_up: true, label, compacted, entries, ..NodeView::default() }
-    }
+    fn view(&self, node: usize) -> NodeView;
 
-    /// The name and the text of each timer of a node, if the node keeps its timers itself.
-    fn timers(&self, _node: usize) -> Option<Vec<(u64, String)>> {
-        None
-    }
+    /// The name and the text of each timer of a node.
+    fn timers(&self, node: usize) -> Vec<(u64, String)>;
 
     /// The text of a timer that rings at this time by the node's clock, or `None` if it was cancelled or replaced.
-    fn due_timer(&self, _node: usize, _name: u64, _clock: f64) -> Option<String> {
-        Some(String::new())
-    }
+    fn due_timer(&self, node: usize, name: u64, clock: f64) -> Option<String>;
 
     /// Whether a node would still handle this timer, which it has set earlier.
-    fn awaits_timer(&self, _node: usize, _name: u64) -> bool {
-        true
-    }
+    fn awaits_timer(&self, node: usize, name: u64) -> bool;
 
-    /// The encoded memories of all nodes, if they can be seen.
-    fn memories(&self) -> Option<Vec<u8>> {
-        None
-    }
+    /// The encoded memories of all nodes.
+    fn memories(&self) -> Vec<u8>;
 
     /// The name of a safety property that is violated after a step of this node, and the contradiction.
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)>;
 
     fn clients(&mut self) -> &mut dyn Clients;
 
-    /// What is known about the run that has ended. `timers` has all delays that were drawn.
-    fn watched(&mut self, timers: Timers) -> Watched {
-        Watched { timers, ..Watched::default() }
-    }
+    /// What is known about the run that has ended.
+    fn watched(&mut self) -> Watched;
 }

@@ -1,10 +1,10 @@
 //! The result of one run.
 
+use super::broken::Broken;
 use super::demand::{Demand, Supply};
 use super::faults::Fault;
 use super::logs::{LogChange, LogEntry, logs_at};
 use super::packed_reads::PackedReads;
-use super::property::Broken;
 use super::recording::Recording;
 use super::watched::Watched;
 use crate::consistency::{ConsistencyChecker, History, Specification};
@@ -34,7 +34,7 @@ pub struct Outcome<O: Specification> {
     /// The number of messages that were sent, and of those that arrived, in the whole run with its
     /// final reads.
     pub messages: (u64, u64),
-    /// The number of steps that all replicas took: their starts and restarts, and the messages,
+    /// The number of steps that all nodes took: their starts and restarts, and the messages,
     /// timers and requests that they handled.
     pub steps: u64,
     /// The number of the run.
@@ -42,7 +42,7 @@ pub struct Outcome<O: Specification> {
     /// The first safety property of the protocol that was violated, if any. The run ends there,
     /// unless a read has invented a value under `Consistency::Eventual`.
     pub broken: Option<Broken>,
-    /// The replicas' logs at each change, if the run was traced (`System::trace`).
+    /// The nodes' logs at each change, if the run was traced (`System::trace`).
     pub logs: Vec<LogChange>,
     pub(crate) watched: Watched,
     pub(crate) recording: Option<Unprinted<Arc<Recording>>>,
@@ -81,7 +81,7 @@ impl<T> fmt::Debug for Unprinted<T> {
 }
 
 impl<O: Specification> Outcome<O> {
-    /// The log of each replica at `time`, in milliseconds. Only a traced run has logs
+    /// The log of each node at `time`, in milliseconds. Only a traced run has logs
     /// (`System::trace`).
     ///
     /// To count the changes of leader in Raft, count the different terms in one node's log, because each

@@ -128,12 +128,6 @@ impl Timers {
         Pace { network: shortest.map_or(unit, |it| unit.min(it / SHORTEST)), ..Pace::of(unit) }
     }
 
-    /// The pace of a replica. It draws its random delays itself, so only the longest is known, and only roughly.
-    pub fn rough_pace(&self) -> Pace {
-        let longest = self.range.map_or(LONGEST, |(_, longest)| longest);
-        Pace::of((longest / LONGEST).round().max(1.0))
-    }
-
     /// The milliseconds that the protocol gets to make progress once the faults are over, if `units` are usual.
     pub fn patience(&self, pace: Pace, units: f64) -> f64 {
         let longest = self.range.map_or(0.0, |(_, longest)| longest);

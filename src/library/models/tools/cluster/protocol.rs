@@ -1,4 +1,4 @@
-//! A protocol as the fuzzer sees it: something that the simulator can run, whether it consists of replicas or of actors.
+//! A protocol as the fuzzer sees it: something that the simulator can run.
 
 use super::outcome::Outcome;
 use super::scenario::Scenario;
@@ -17,10 +17,6 @@ pub(crate) trait Protocol<O: Workload>: Sync {
     /// Carries out the steps of a schedule. Returns the outcome, the diagram if `is_drawn` is set, and the steps that did
     /// happen.
     fn follow(&self, schedule: &Schedule, is_drawn: bool) -> (Outcome<O>, SpaceTime, Schedule);
-
-    /// Whether the nodes are replicas. Those may assume that a crash loses the responses to what they have sent, as it
-    /// would over TCP.
-    fn has_replicas(&self) -> bool;
 
     /// Whether the protocol has promises of progress of its own.
     fn owes(&self) -> bool {

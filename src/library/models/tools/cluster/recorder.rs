@@ -51,8 +51,7 @@ impl Recorder {
             Input::Message { message, .. } => {
                 self.flying.get(&message).map_or(Cause::Unknown, |at| Cause::Arrival(*at))
             }
-            // A replica has no syncs, and may give a timer any name.
-            Input::Timer(SYNC) if nodes.timers(node).is_some() => Cause::Sync,
+            Input::Timer(SYNC) => Cause::Sync,
             Input::Timer(name) => {
                 nodes.due_timer(node, name, clock).map_or(Cause::Unknown, Cause::Timer)
             }
@@ -74,14 +73,10 @@ impl Recorder {
         let pending = &mut self.timers[node];
         pending.retain(|(.., due)| is_up && *due > now);
         let countdown = |text, &(_, set, due): &Pending| Countdown { text, set, due: Some(due) };
-        let timers: Vec<Countdown> = match nodes.timers(node) {
-            // A timer of an actor replaces the earlier ones of its name.
-            Some(named) => {
-                let latest = |name| pending.iter().rfind(|it| it.0 == name);
-                named.into_iter().filter_map(|it| Some(countdown(it.1, latest(it.0)?))).collect()
-            }
-            None => pending.iter().map(|it| countdown(String::new(), it)).collect(),
-        };
+        // A timer replaces the earlier ones of its name.
+        let latest = |name| pending.iter().rfind(|it| it.0 == name);
+        let named = nodes.timers(node).into_iter();
+        let timers = Vec::from_iter(named.filter_map(|it| Some(countdown(it.1, latest(it.0)?))));
         let lists = [&view.synced, &view.unsynced, &view.waiting].into_iter().flatten();
         self.bytes +=
             view.fields.len() + lists.map(|it| it.len() + size_of::<String>()).sum::<usize>();

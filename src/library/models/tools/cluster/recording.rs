@@ -64,7 +64,7 @@ pub enum Cause {
     Crash,
     /// The message with this index arrives.
     Arrival(usize),
-    /// The timer with this text fires. In a simulation, the timers of a `Replica` have no text.
+    /// The timer with this text fires.
     Timer(String),
     /// A sync completes.
     Sync,

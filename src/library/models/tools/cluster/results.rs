@@ -1,8 +1,8 @@
 //! The results of many runs of one scenario.
 
+use super::broken::Broken;
 use super::facts::Facts;
 use super::outcome::Outcome;
-use super::property::Broken;
 use super::scenario::Scenario;
 use super::spread::Spread;
 use super::unpacking::Runs;
@@ -356,7 +356,7 @@ impl Measured {
     }
 
     /// The share of runs in which all safety properties of the protocol held
-    /// ([`Replica::properties`](super::Replica::properties)), from 0 to 1.
+    /// (an invariant, or one of `Actor::properties`), from 0 to 1.
     pub fn safe(&self) -> Estimate {
         self.share_of_runs(|run| run.broken.is_none())
     }

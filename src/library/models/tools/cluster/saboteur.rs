@@ -4,8 +4,7 @@
 
 use super::archive::{Archive, Envelope};
 use super::audit::Audit;
-use super::nodes::Input;
-use super::responses::Responses;
+use super::nodes::{Input, SYNC};
 use super::scenario::Scenario;
 use super::scenes::{Cue, Plot, Scene};
 use super::swarm::{Swarm, log_uniform};
@@ -75,8 +74,8 @@ pub(super) struct Saboteur<'a> {
     /// Whether closed links hold their messages back in this scene, and the kind of message that no link carries.
     holds: bool,
     censored: Option<u64>,
-    pub responses: Responses,
-    drops_orphans: bool,
+    /// What the node that takes the current step handles.
+    pub input: Input,
     /// The pairs of a candidate and a node that has responded to it in this scene.
     votes: Vec<(usize, usize)>,
     held: Vec<Envelope>,
@@ -126,8 +125,7 @@ impl<'a> Saboteur<'a> {
             holds: false,
             censored: None,
             votes: vec![],
-            responses: Responses::new(scenario.nodes),
-            drops_orphans: scenario.drops_orphans,
+            input: Input::Start,
             held: vec![],
             archive: Archive::new(scenario.nodes),
             kinds: vec![vec![]; scenario.nodes],
@@ -160,9 +158,16 @@ impl<'a> Saboteur<'a> {
     }
 
     /// Whether a message in flight is lost.
-    pub fn drops(&self, from: usize, to: usize, message: u32) -> bool {
-        let is_cut = self.scene.is_coup && self.swarm.cuts && !self.is_open(from, to);
-        from != to && (is_cut || self.drops_orphans && self.responses.is_orphan(message, to))
+    pub fn drops(&self, from: usize, to: usize) -> bool {
+        self.scene.is_coup && self.swarm.cuts && !self.is_open(from, to)
+    }
+
+    /// Whether a message of the current step to this node is a response. One that follows a sync is taken for one.
+    const fn responds_to(&self, node: usize) -> bool {
+        match self.input {
+            Input::Message { from, .. } => from == node,
+            input => matches!(input, Input::Timer(SYNC)),
+        }
     }
 
     /// The factor by which a sync is slower now.
@@ -179,7 +184,6 @@ impl<'a> Saboteur<'a> {
     /// Decides the fate of a message. Returns the number of copies that leave now, and of those that may arrive later.
     pub fn route(&mut self, envelope: Envelope, now: f64) -> (u32, u32) {
         self.receivers.push(envelope.to);
-        self.responses.sends(envelope.message, envelope.to, now);
         if self.is_over {
             return (1, 0);
         }
@@ -248,10 +252,9 @@ impl<'a> Saboteur<'a> {
 
     /// Reacts to a step of a node, after its messages have been routed.
     pub fn on_step(&mut self, node_step: NodeStep, now: f64) {
-        let (node, input, swarm) = (node_step.node, self.responses.input, self.swarm);
+        let (node, input, swarm) = (node_step.node, self.input, self.swarm);
         let (winner, is_broadcast) = (self.count_response(node), self.receivers.len() > 1);
         self.receivers.clear();
-        self.responses.follows(node, is_broadcast, now);
         if self.is_over {
             return;
         }
@@ -313,7 +316,7 @@ impl<'a> Saboteur<'a> {
         let (Cue::Responses(needed), &[to]) = (self.scene.cue, &self.receivers[..]) else {
             return None;
         };
-        if !self.responses.go_to(to)
+        if !self.responds_to(to)
             || !self.scene.leads.contains(&to)
             || !self.is_open(node, to)
             || self.votes.contains(&(to, node))

@@ -88,13 +88,13 @@ pub struct Scenario {
     pub(super) disk: Latency,
     /// Whether a disk merges the syncs that wait for it.
     pub(crate) has_group_commit: bool,
+    /// The time that each record adds to a sync.
+    pub(super) record_time: f64,
     /// The number of nodes in each role. Clients call the nodes of the first.
     pub(super) roles: Vec<usize>,
     /// Whether a handler that panics, loops or floods the network ends the run as a broken property, not as a panic.
     pub(crate) is_caught: bool,
-    /// Whether swarm testing spares a restarted node the responses to what it sent before its crash.
-    pub(super) drops_orphans: bool,
-    pub(super) seed: u64,
+    pub(crate) seed: u64,
     pub(super) steps: u64,
     pub(super) is_watched: bool,
     pub(super) attack: Option<Attack>,
@@ -165,9 +165,9 @@ impl Scenario {
             jumps: vec![],
             disk: Distribution::exponential(1.0).into(),
             has_group_commit: false,
+            record_time: 0.0,
             roles: vec![nodes],
             is_caught: false,
-            drops_orphans: false,
             seed: 1,
             steps: STEPS,
             is_watched: true,
@@ -340,6 +340,19 @@ impl Scenario {
         Self { disk: sync.into(), origin: Origin { has_disk: true, ..self.origin }, ..self }
     }
 
+    /// Sets the time that each record adds to its sync, in milliseconds (default: 0).
+    ///
+    /// Suppose that a sync takes 9 ms, and a record 0.1 ms. A batch of 100 records then takes 19 ms. However
+    /// large its batches are, the disk can write no more than 10,000 records a second.
+    ///
+    /// # Panics
+    /// If the time is negative or not a number.
+    #[track_caller]
+    pub fn disk_per_record(self, time: f64) -> Self {
+        let record_time = not_negative("Scenario::disk_per_record", "time of a record", time);
+        Self { record_time, origin: Origin { has_disk: true, ..self.origin }, ..self }
+    }
+
     /// Lets each disk merge all the syncs that wait for it into one, which takes as long as a single
     /// sync. An actor that calls `write`, `sync` and `reply` for each request needs no change.
     ///
@@ -368,7 +381,7 @@ impl Scenario {
         Some(starts.reduce(f64::min)?..ends.reduce(f64::max)?)
     }
 
-    /// Sets the maximum number of steps that all replicas together may take in a run (default:
+    /// Sets the maximum number of steps that all nodes together may take in a run (default:
     /// 1,000,000, and 40 more for each attempt if there are `arrivals` or `retries`, or no think time).
     /// The limit stops protocols that send messages or set timers without end. By default it also grows
     /// with the number of final reads.
@@ -391,7 +404,7 @@ impl Scenario {
         Self { packs_reads: true, ..self }
     }
 
-    /// The facts about the scenario that each replica checks before a run.
+    /// The facts about the scenario that each node checks before a run.
     pub(crate) fn setting(&self) -> Setting {
         let far = self.regions.as_ref().map_or(f64::INFINITY, |(_, far)| far.mean());
         let mean = (self.pace.network * self.latency.mean()).min(far);

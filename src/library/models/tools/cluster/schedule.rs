@@ -39,19 +39,9 @@ impl Schedule {
         self.kept.len()
     }
 
-    /// Whether the schedule has no steps.
-    pub fn is_empty(&self) -> bool {
-        self.kept.is_empty()
-    }
-
     /// The number of steps in the whole run from which the schedule was made.
     pub fn of_all(&self) -> usize {
         self.all.as_ref().map_or(0, |all| all.steps.len())
-    }
-
-    /// The numbers of the schedule's steps among all steps of the run, from 0.
-    pub fn steps(&self) -> &[u32] {
-        &self.kept
     }
 
     /// A schedule without the steps at these positions, which count from 0.

@@ -283,7 +283,7 @@ impl Followed {
     }
 }
 
-/// An event that the code which runs the replicas must handle.
+/// An event that the code which runs the nodes must handle.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Happens {
     /// A message arrives.

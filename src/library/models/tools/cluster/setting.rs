@@ -1,6 +1,6 @@
-//! What a replica can know about its scenario before a run.
+//! What a node can know about its scenario before a run.
 
-/// The setting in which a replica runs: the number of nodes and the speed of the network.
+/// The setting in which a node runs: the number of nodes and the speed of the network.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Setting {
     /// The number of nodes.

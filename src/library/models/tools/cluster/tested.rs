@@ -53,11 +53,6 @@ impl Scenario {
         Self { conditional: share, ..self }
     }
 
-    /// Sets whether swarm testing spares a restarted node the responses to what it sent before its crash.
-    pub(crate) fn dropping_orphans(self, drops_orphans: bool) -> Self {
-        Self { drops_orphans, ..self }
-    }
-
     /// Sets whether crashed nodes start again.
     pub(crate) fn restarting(self, restarts: bool) -> Self {
         Self { restarts, ..self }

@@ -29,7 +29,7 @@ impl Tracer {
         Self { drawn, flying: BTreeMap::new(), labels, down, kept, committed, logs }
     }
 
-    /// Records a step of a replica. The step is drawn only if the replica's label has changed.
+    /// Records a step of a node. The step is drawn only if the node's label has changed.
     pub fn step(&mut self, process: usize, time: f64, label: String) {
         if label != self.labels[process] {
             self.labels[process].clone_from(&label);
@@ -37,7 +37,7 @@ impl Tracer {
         }
     }
 
-    /// Records a replica's log after a step. The first `compacted` entries exist only in the replica's snapshot, so
+    /// Records a node's log after a step. The first `compacted` entries exist only in the node's snapshot, so
     /// they are filled in from the entries that are known to be committed.
     pub fn keeps(&mut self, node: usize, time: f64, compacted: usize, entries: Vec<LogEntry>) {
         let compacted = self.committed.iter().take(compacted).cloned();

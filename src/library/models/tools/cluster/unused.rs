@@ -149,15 +149,6 @@ impl Scenario {
         }
     }
 
-    /// Raises a doubt if the scenario describes disks, which replicas do not have.
-    pub(super) fn check_without_disks(&self) {
-        if self.origin.has_disk {
-            unused(
-                "`disk` has no effect, because a `Replica` does not sync; leave it out, or write an `Actor`.",
-            );
-        }
-    }
-
     /// The scenario with the seed of some trials, which replaces its own.
     pub(crate) fn reseeded(self, seed: u64) -> Self {
         if self.origin.has_seed && self.seed != seed && !self.origin.is_generated {

@@ -4,13 +4,11 @@
 use super::probe::Abilities;
 use super::promises::{Consistency, Fuzzer};
 use super::report::{Case, Mistake, Shown};
-use super::search::panicked;
 use super::successes::{Fate, Successes};
 use super::trial::{Trial, partial_partition};
 use super::violations::{Judge, Violation};
-use crate::cluster::{
-    Kinds, PANICS, Protocol, Replica, Replicated, Scenario, Seen, Workload, retention,
-};
+use crate::cluster::panicked;
+use crate::cluster::{Kinds, PANICS, Protocol, Scenario, Seen, Workload, retention};
 use crate::consistency::Retention;
 use crate::verdict::Judgement;
 use pillars_core::number::grouped;
@@ -32,7 +30,7 @@ pub struct Tried {
     pub wrong: usize,
 }
 
-/// The result of [`check_replica`].
+/// The result of the fuzzer's simulated runs.
 #[derive(Clone, Debug)]
 pub struct ReplicaCheck {
     /// The result of each trial, in the order of [`Trial::ALL`].
@@ -58,55 +56,7 @@ pub(crate) struct Tested {
     pub left_out: Option<String>,
 }
 
-impl Tested {
-    fn of_replica(mut self, kinds: &Kinds) -> ReplicaCheck {
-        for (mistake, shown) in self.check.mistakes.iter_mut().zip(&self.shown) {
-            mistake.advise(shown.as_ref().and_then(|it| kinds.advice(&it.calls, false)));
-        }
-        self.check.never.extend(self.left_out);
-        self.check
-    }
-}
-
-/// Tests a replica of your own in about 1,200 runs with faults of every kind, in a cluster of `nodes` nodes.
-/// `replica(k)` makes the replica of node k.
-///
-/// Each run checks that the replica's own safety properties hold, that the clients' history is linearizable, and that
-/// committed log entries are not replaced. Most runs also check that requests are answered. The check makes fewer runs
-/// if many fail, and more if they are short. The same arguments, including `seed`, always give the same result. A [`Fuzzer`] checks other guarantees.
-///
-/// ```
-/// # use pillars_state::protocols::Abd;
-/// # use pillars_tools::fuzz::check_replica;
-/// let found = check_replica(3, |node| Abd::new(node).without_write_back(), 1);
-/// assert_eq!(found.mistakes[0].property, "the answers are linearizable");
-/// ```
-///
-/// # Panics
-/// If there are no nodes, or more than 1,000.
-#[track_caller]
-pub fn check_replica<R: Replica>(
-    nodes: usize,
-    replica: impl Fn(usize) -> R + Sync,
-    seed: u64,
-) -> ReplicaCheck {
-    Fuzzer::new().seed(seed).check(nodes, replica)
-}
-
 impl Fuzzer {
-    /// Tests a replica in a cluster of `nodes` nodes. `replica(k)` makes the replica of node k.
-    ///
-    /// # Panics
-    /// If there are no nodes or more than 1,000, or if the consistency model is not defined for the replica's object.
-    #[track_caller]
-    pub fn check<R: Replica>(
-        &self,
-        nodes: usize,
-        replica: impl Fn(usize) -> R + Sync,
-    ) -> ReplicaCheck {
-        self.test(&[nodes], &Replicated(&replica)).of_replica(&Kinds::of::<R::Object>())
-    }
-
     /// Tests a protocol whose roles have these numbers of nodes.
     #[track_caller]
     #[inline(never)]
@@ -121,11 +71,10 @@ impl Fuzzer {
         let mut abilities = Abilities::of(protocol, roles, self);
         // The check for causal consistency does not cover the atomicity of a compare-and-set.
         abilities.conditional &= self.consistency != Consistency::Causal;
-        let drops_orphans = protocol.has_replicas();
         let (kinds, has_menu) = (Kinds::of::<O>(), protocol.has_menu() || self.has_usual_calls);
         let judged = |trial: Trial, scenario: Scenario| {
             let patience = abilities.patience(scenario.pace());
-            self.judged(protocol, &kinds, trial, scenario.dropping_orphans(drops_orphans), patience)
+            self.judged(protocol, &kinds, trial, scenario, patience)
         };
 
         let mut search = Search::of(self, &|trial, run| {

@@ -8,7 +8,6 @@ mod nemesis;
 mod probe;
 mod promises;
 mod report;
-mod search;
 mod shrink;
 mod simulated;
 mod successes;
@@ -16,16 +15,15 @@ mod trial;
 mod violations;
 
 pub use crate::cluster::FaultKind;
-pub use check_replica::{ReplicaCheck, Tried, check_replica};
+pub use check_replica::{ReplicaCheck, Tried};
 pub use nemesis::Nemesis;
-pub use promises::{Consistency, Fuzzer, Liveness};
+pub use promises::{Consistency, Liveness};
 pub use report::Mistake;
-pub use search::{Finding, fuzz, wrong};
-pub use shrink::{Shrunk, shrink};
 pub use trial::Trial;
 
 pub(crate) use check_replica::Tested;
 pub(crate) use explain::{Undecided, listed};
+pub(crate) use promises::Fuzzer;
 pub(crate) use report::{Lack, Shown};
 pub(crate) use shrink::shortened;
 pub(crate) use simulated::mark_inventions;

@@ -1,7 +1,7 @@
 //! Finds out, in a few runs, how fast a protocol is and what it supports.
 
 use super::promises::Fuzzer;
-use super::search::panicked;
+use crate::cluster::panicked;
 use crate::cluster::{
     FaultKind, Indexes, Outcome, Pace, Protocol, REPLACED, Scenario, Swarm, Theme, Timers, Workload,
 };
@@ -10,7 +10,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 #[derive(Clone, Copy)]
 pub(super) struct Abilities {
-    /// Whether the replicas say how many entries they have compacted.
+    /// Whether the nodes say how many entries they have compacted.
     pub indexes: Indexes,
     /// Whether the protocol carries out conditional requests. One that does not may refuse them, ignore them, take them
     /// for others, or panic.
@@ -20,8 +20,6 @@ pub(super) struct Abilities {
     /// Whether the protocol has liveness guarantees of its own.
     pub owes: bool,
     timers: Timers,
-    /// The pace of all runs, if the protocol consists of replicas.
-    only_pace: Option<Pace>,
 }
 
 impl Abilities {
@@ -36,21 +34,16 @@ impl Abilities {
             let short = scenario.think(100.0).steps(4_000 * nodes as u64).measuring_timers();
             run(fuzzer.fitted(short, pace)).map(|it| it.watched.timers).unwrap_or_default()
         };
-        let (timers, only_pace) = if protocol.has_replicas() {
-            let timers = timers_in(base.clone(), Pace::PLAIN);
-            (timers, Some(timers.rough_pace()))
-        } else {
-            let swarmed = |pace, seed| {
-                let random = &mut Rng::new(seed, 0, "probe");
-                let allows = |kind| seed > 0 && fuzzer.allows(kind);
-                let swarm = Swarm::draw(Theme::Mixed, &allows, allows(FaultKind::Loss), random);
-                timers_in(base.clone().swarmed(fuzzer.restrained(swarm)).seed(seed), pace)
-            };
-            (Timers::measure(&swarmed), None)
+        let swarmed = |pace, seed| {
+            let random = &mut Rng::new(seed, 0, "probe");
+            let allows = |kind| seed > 0 && fuzzer.allows(kind);
+            let swarm = Swarm::draw(Theme::Mixed, &allows, allows(FaultKind::Loss), random);
+            timers_in(base.clone().swarmed(fuzzer.restrained(swarm)).seed(seed), pace)
         };
+        let timers = Timers::measure(&swarmed);
         // Messages keep their order, so even a faulty protocol has no reason to delete entries.
         let calm = base.latency(Distribution::deterministic(1.0)).steps(40_000 * nodes as u64);
-        let run = |it: Scenario| run(it.paced(only_pace.unwrap_or(timers.coarse_pace())));
+        let run = |it: Scenario| run(it.paced(timers.coarse_pace()));
         let busy = calm.clone().think(5.0).until(1_500.0).audited(Indexes::Exact);
         let is_shifted = |it: Outcome<O>| it.broken.is_some_and(|it| it.property == REPLACED);
         let indexes = match run(busy).is_some_and(is_shifted) {
@@ -62,19 +55,19 @@ impl Abilities {
         let exist = O::conditional(0, 1, &mut Rng::new(0, 0, "probe")).is_some();
         let mixed = calm.clients(1).think(5.0).until(2_000.0).reads(0.0).conditional(0.5);
         let conditional = exist && run(mixed).is_some_and(|it| has_conditions(&it));
-        Self { indexes, conditional, needs_requests, owes: protocol.owes(), timers, only_pace }
+        Self { indexes, conditional, needs_requests, owes: protocol.owes(), timers }
     }
 
     /// Draws the pace of a run, which may have to be long.
     pub fn pace(&self, is_long: bool, random: &mut Rng) -> Pace {
         let draw = if is_long { Timers::long_pace } else { Timers::pace };
-        self.only_pace.unwrap_or_else(|| draw(&self.timers, random))
+        draw(&self.timers, random)
     }
 
     /// The milliseconds that the protocol gets to make progress in a run at this pace, before its lack is reported.
     pub fn patience(&self, pace: Pace) -> f64 {
         const UNITS: f64 = 5_000.0;
-        self.only_pace.map_or_else(|| self.timers.patience(pace, UNITS), |it| UNITS * it.unit)
+        self.timers.patience(pace, UNITS)
     }
 }
 

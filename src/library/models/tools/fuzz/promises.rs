@@ -227,21 +227,10 @@ impl Fuzzer {
         Self { consistency, ..self }
     }
 
-    /// Sets when requests must be answered (default: even while a minority is down).
-    pub fn liveness(self, liveness: Liveness) -> Self {
-        Self { liveness, ..self }
-    }
-
     /// Switches off a kind of fault.
     pub fn without(mut self, kind: FaultKind) -> Self {
         self.excluded.push(kind);
         self
-    }
-
-    /// Restricts the clients to the calls of a simulation: for a set, adding a new element and
-    /// reading all. The report names the kinds that are omitted.
-    pub fn usual_calls(self) -> Self {
-        Self { has_usual_calls: true, ..self }
     }
 
     /// Sets the seed (default: 1).

@@ -9,7 +9,7 @@ use crate::cluster::{
     FLOODS, FaultKind, Kinds, LogChange, Outcome, Protocol, Scenario, Schedule, SpaceTime, Workload,
 };
 
-/// A property that a replica violated, with a run that shows the violation.
+/// A property that a node violated, with a run that shows the violation.
 #[derive(Clone, Debug)]
 pub struct Mistake {
     /// The name of the property, such as "at most one leader per term".
@@ -19,9 +19,9 @@ pub struct Mistake {
     /// The number of runs that violated the property.
     pub runs: usize,
     /// The steps that matter of one such run: those that the violation needs, or for a request without a response, the
-    /// steps from the request on. It is empty if the replica panicked outside its handlers.
+    /// steps from the request on. It is empty if the node panicked outside its handlers.
     pub run: SpaceTime,
-    /// The changes of the replicas' logs in that run.
+    /// The changes of the nodes' logs in that run.
     pub logs: Vec<LogChange>,
 }
 
@@ -119,7 +119,7 @@ impl Case {
         let (outcome, run, schedule) = protocol.follow(&schedule, true);
         let (violations, _) = judge.violations(&outcome);
         let Some(place) = violations.iter().position(|it| it.property == property) else {
-            let what = "a run fails, but not when it is repeated; a replica must take the time and \
+            let what = "a run fails, but not when it is repeated; a node must take the time and \
                         random numbers only from the simulation, and must not iterate over a hash table";
             return (mistake(what.to_owned(), SpaceTime::default(), vec![]), None);
         };

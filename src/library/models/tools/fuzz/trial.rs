@@ -1,4 +1,4 @@
-//! The kinds of fault with which a replica is tested, and their scenarios. Times are in the units of a run's pace.
+//! The kinds of fault with which a node is tested, and their scenarios. Times are in the units of a run's pace.
 
 use super::nemesis::Nemesis;
 use super::probe::Abilities;
@@ -6,7 +6,7 @@ use super::promises::Fuzzer;
 use crate::cluster::{Attack, FaultKind, Scenario, Swarm, Theme, log_uniform};
 use pillars_core::sim::{Distribution, Rng};
 
-/// A kind of fault with which [`check_replica`](super::check_replica()) tests a replica.
+/// A kind of fault with which the fuzzer tests a protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trial {
     /// There are no faults.

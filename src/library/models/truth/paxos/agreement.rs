@@ -1,7 +1,7 @@
 //! Agreement: at most one value is decided.
 
 use super::consensus::Decides;
-use pillars_tools::cluster::Property;
+use pillars_tools::actor::{Property, States};
 
 /// The agreement property of consensus: no two replicas decide different values, and none changes
 /// its decision.
@@ -14,13 +14,14 @@ pub struct Agreement {
     first: Option<(usize, i64)>,
 }
 
-impl<R: Decides> Property<R> for Agreement {
-    fn name(&self) -> &'static str {
-        "agreement (Lamport 2001, section 2.1)"
+impl Agreement {
+    /// The property, for `Actor::properties`.
+    pub fn property<R: Decides + 'static>() -> Property<R> {
+        Property::new("agreement (Lamport 2001, section 2.1)", Self::default(), Self::check)
     }
 
-    fn check(&mut self, node: usize, replicas: &[R]) -> Result<(), String> {
-        let Some(decided) = replicas[node].decided() else { return Ok(()) };
+    fn check<R: Decides>(&mut self, node: usize, replica: &R, _: &States) -> Result<(), String> {
+        let Some(decided) = replica.decided() else { return Ok(()) };
         let (first, value) = *self.first.get_or_insert((node, decided));
         if value == decided {
             return Ok(());

@@ -1,7 +1,7 @@
 //! Learning: a value that a replica considers decided has really been chosen.
 
 use super::single::{Ballot, Paxos};
-use pillars_tools::cluster::Property;
+use pillars_tools::actor::{Property, States};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A safety property of Paxos: a replica considers a value decided only if a quorum of acceptors
@@ -13,18 +13,18 @@ pub struct Learning {
     votes: BTreeMap<(Ballot, i64), BTreeSet<usize>>,
 }
 
-impl Property<Paxos> for Learning {
-    fn name(&self) -> &'static str {
-        "learning (Lamport 2001, section 2.1)"
+impl Learning {
+    /// The property, for `Actor::properties`.
+    pub fn property() -> Property<Paxos> {
+        Property::new("learning (Lamport 2001, section 2.1)", Self::default(), Self::check)
     }
 
-    fn check(&mut self, node: usize, replicas: &[Paxos]) -> Result<(), String> {
-        let replica = &replicas[node];
+    fn check(&mut self, node: usize, replica: &Paxos, all: &States) -> Result<(), String> {
         if let Some(vote) = replica.accepted() {
             self.votes.entry(vote).or_default().insert(node);
         }
         let Some(decided) = replica.decided_value() else { return Ok(()) };
-        let (_, quorum) = replica.quorum_sizes(replicas.len());
+        let (_, quorum) = replica.quorum_sizes(all.count());
         let is_chosen = |((_, value), voters): (&(Ballot, i64), &BTreeSet<usize>)| -> bool {
             *value == decided && voters.len() >= quorum
         };

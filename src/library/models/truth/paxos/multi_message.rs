@@ -29,13 +29,17 @@ pub enum MultiPaxosMessage {
     Leads { ballot: Ballot, applied: u64 },
     /// The replica is missing the slots from `from` on, and asks for them.
     Lacks { from: u64 },
+    /// The timer for heartbeats and for repeating messages.
+    Tick,
+    /// The timer after which a replica stands for election.
+    ElectionTimeout,
 }
 
 encoded! {
     enum MultiPaxosMessage {
         Forward { commands }, Prepare { ballot, from }, Promise { ballot, accepted },
         Accept { ballot, slots }, Accepted { ballot, slots }, Refused { promised },
-        Chosen { slots }, Leads { ballot, applied }, Lacks { from }
+        Chosen { slots }, Leads { ballot, applied }, Lacks { from }, Tick, ElectionTimeout
     }
 }
 
@@ -68,6 +72,8 @@ impl fmt::Debug for MultiPaxosMessage {
             },
             Self::Leads { ballot, .. } => write!(f, "leads by {}", of(*ballot)),
             Self::Lacks { from } => write!(f, "lacks {from} and later"),
+            Self::Tick => write!(f, "tick"),
+            Self::ElectionTimeout => write!(f, "election"),
         }
     }
 }

@@ -7,7 +7,8 @@ use super::flaw::PaxosFlaw;
 use super::learning::Learning;
 use super::validity::Validity;
 use pillars_core::checks::{not_negative, positive};
-use pillars_tools::cluster::{Outbox, Property, Replica, Request, Setting, compiled_here};
+use pillars_tools::actor::{Actor, Context, Property};
+use pillars_tools::cluster::{Request, Setting};
 use pillars_tools::encoded;
 use std::fmt;
 
@@ -54,8 +55,6 @@ pub struct Paxos {
     own: Option<i64>,
     attempt: Option<Attempt>,
     waiting: Vec<Request>,
-    /// The number of the current timer; earlier ones are ignored.
-    timer: u64,
 }
 
 /// A ballot that a proposer has begun.
@@ -86,12 +85,13 @@ pub enum PaxosMessage {
     Refused { ballot: Ballot, promised: Ballot },
     /// The decided value.
     Decided { value: i64 },
+    /// The timer after which a proposer begins a new ballot.
+    Retry,
 }
 
 encoded! {
     struct Paxos {
-        flaw, quorums, patience, back_off, promised, accepted, decided, round, own, attempt, waiting,
-        timer
+        flaw, quorums, patience, back_off, promised, accepted, decided, round, own, attempt, waiting
     }
 }
 encoded! { struct Attempt { ballot, promises, highest, value, accepts } }
@@ -107,7 +107,8 @@ encoded! {
         Accept { ballot, value },
         Accepted { ballot },
         Refused { ballot, promised },
-        Decided { value }
+        Decided { value },
+        Retry
     }
 }
 
@@ -128,6 +129,7 @@ impl fmt::Debug for PaxosMessage {
                 write!(f, "not {}: promised {}", of(ballot), of(promised))
             }
             Self::Decided { value } => write!(f, "decided {value}"),
+            Self::Retry => write!(f, "new ballot"),
         }
     }
 }
@@ -147,7 +149,6 @@ impl Paxos {
             own: None,
             attempt: None,
             waiting: vec![],
-            timer: 0,
         }
     }
 
@@ -214,48 +215,42 @@ impl Paxos {
     }
 
     /// Delivers a message, without delay if it is to this node itself.
-    fn tell(&mut self, to: usize, message: PaxosMessage, out: &mut Outbox<Self>) {
-        if to == out.node() {
-            return self.message(to, message, out);
+    fn tell(&mut self, to: usize, message: PaxosMessage, cx: &mut Context<Self>) {
+        if to == cx.node() {
+            return self.on_message(to, message, cx);
         }
-        out.send(to, message);
+        cx.send(to, message);
     }
 
-    fn tell_all(&mut self, message: PaxosMessage, out: &mut Outbox<Self>) {
-        out.broadcast(message.clone());
-        self.message(out.node(), message, out);
+    fn tell_all(&mut self, message: PaxosMessage, cx: &mut Context<Self>) {
+        cx.broadcast(message.clone());
+        self.on_message(cx.node(), message, cx);
     }
 
     /// Begins a new ballot, higher than all that this node has heard of.
-    fn begin(&mut self, out: &mut Outbox<Self>) {
+    fn begin(&mut self, cx: &mut Context<Self>) {
         if self.decided.is_some() || self.own.is_none() {
             return;
         }
         self.round = self.round.max(self.promised.0) + 1;
-        let ballot = (self.round, out.node());
+        let ballot = (self.round, cx.node());
         let (promises, accepts) = (vec![], vec![]);
         self.attempt = Some(Attempt { ballot, promises, highest: None, value: None, accepts });
-        self.ring_after(self.patience, out);
-        self.tell_all(PaxosMessage::Prepare { ballot }, out);
-    }
-
-    fn ring_after(&mut self, delay: f64, out: &mut Outbox<Self>) {
-        self.timer += 1;
-        out.set_timer(delay, self.timer);
+        cx.set_timer(PaxosMessage::Retry, self.patience);
+        self.tell_all(PaxosMessage::Prepare { ballot }, cx);
     }
 
     /// Gives up its own ballot if there is a higher one.
-    fn gives_way(&mut self, to: Ballot, out: &mut Outbox<Self>) {
+    fn gives_way(&mut self, to: Ballot, cx: &mut Context<Self>) {
         self.round = self.round.max(to.0);
         if self.attempt.as_ref().is_none_or(|attempt| attempt.ballot >= to) {
             return;
         }
         self.attempt = None;
         if self.back_off > 0.0 {
-            let delay = self.back_off * out.random().uniform();
-            self.ring_after(delay, out);
+            cx.set_timer(PaxosMessage::Retry, 0.0..self.back_off);
         } else {
-            self.begin(out);
+            self.begin(cx);
         }
     }
 
@@ -298,85 +293,83 @@ impl Paxos {
         attempt.value.filter(|_| attempt.accepts.len() >= quorum)
     }
 
-    fn learns(&mut self, value: i64, out: &mut Outbox<Self>) {
+    fn learns(&mut self, value: i64, cx: &mut Context<Self>) {
         self.decided.get_or_insert(value);
         self.attempt = None;
+        cx.cancel_timer(PaxosMessage::Retry);
         for request in std::mem::take(&mut self.waiting) {
-            out.reply(request, ConsensusReply::Decided(value));
+            cx.reply(request, ConsensusReply::Decided(value));
         }
     }
 }
 
-impl Replica for Paxos {
+impl Actor for Paxos {
     type Object = ConsensusSpec;
     type Message = PaxosMessage;
 
-    compiled_here!();
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
 
-    fn check(&self, setting: Setting) {
+    fn check_setting(&self, setting: Setting) {
         let (first, second) = self.quorum_sizes(setting.nodes);
         setting.has_quorums("Paxos::quorums", first.max(second));
         setting.allows("Paxos::patience", "patience of a proposer", self.patience);
     }
 
-    fn call(&mut self, request: Request, call: ConsensusCall, out: &mut Outbox<Self>) {
+    fn on_request(&mut self, request: Request, call: ConsensusCall, cx: &mut Context<Self>) {
         let ConsensusCall::Propose(value) = call;
         if let Some(decided) = self.decided {
-            return out.reply(request, ConsensusReply::Decided(decided));
+            return cx.reply(request, ConsensusReply::Decided(decided));
         }
-        self.waiting.retain(|it| !out.has_expired(*it));
+        self.waiting.retain(|it| !cx.has_expired(*it));
         self.waiting.push(request);
         if self.own.is_none() {
             self.own = Some(value);
-            self.begin(out);
+            self.begin(cx);
         }
     }
 
-    fn message(&mut self, from: usize, message: PaxosMessage, out: &mut Outbox<Self>) {
-        use PaxosMessage::{Accept, Accepted, Decided, Prepare, Promise, Refused};
+    fn on_message(&mut self, from: usize, message: PaxosMessage, cx: &mut Context<Self>) {
+        use PaxosMessage::{Accept, Accepted, Decided, Prepare, Promise, Refused, Retry};
         match (message, self.decided) {
             (Prepare { .. } | Accept { .. }, Some(value)) => {
-                self.tell(from, Decided { value }, out);
+                self.tell(from, Decided { value }, cx);
             }
             (Prepare { ballot } | Accept { ballot, .. }, None) if ballot < self.promised => {
-                self.tell(from, Refused { ballot, promised: self.promised }, out);
+                self.tell(from, Refused { ballot, promised: self.promised }, cx);
             }
             (Prepare { ballot }, None) => {
                 self.promised = ballot;
-                self.tell(from, Promise { ballot, accepted: self.accepted }, out);
-                self.gives_way(ballot, out);
+                self.tell(from, Promise { ballot, accepted: self.accepted }, cx);
+                self.gives_way(ballot, cx);
             }
             (Accept { ballot, value }, None) => {
                 (self.promised, self.accepted) = (ballot, Some((ballot, value)));
-                self.tell(from, Accepted { ballot }, out);
-                self.gives_way(ballot, out);
+                self.tell(from, Accepted { ballot }, cx);
+                self.gives_way(ballot, cx);
             }
             (Promise { ballot, accepted }, _) => {
-                if let Some(value) = self.hears_promise(from, ballot, accepted, out.nodes()) {
-                    self.tell_all(Accept { ballot, value }, out);
+                if let Some(value) = self.hears_promise(from, ballot, accepted, cx.nodes()) {
+                    self.tell_all(Accept { ballot, value }, cx);
                 }
             }
             (Accepted { ballot }, _) => {
-                if let Some(value) = self.hears_vote(from, ballot, out.nodes()) {
-                    self.tell_all(Decided { value }, out);
+                if let Some(value) = self.hears_vote(from, ballot, cx.nodes()) {
+                    self.tell_all(Decided { value }, cx);
                 }
             }
             (Refused { ballot, promised }, _) => {
                 if self.attempt.as_ref().is_some_and(|attempt| attempt.ballot == ballot) {
-                    self.gives_way(promised, out);
+                    self.gives_way(promised, cx);
                 }
             }
-            (Decided { value }, _) => self.learns(value, out),
+            (Decided { value }, _) => self.learns(value, cx),
+            (Retry, _) => self.begin(cx),
         }
     }
 
-    fn timer(&mut self, number: u64, out: &mut Outbox<Self>) {
-        if number == self.timer {
-            self.begin(out);
-        }
-    }
-
-    fn restart(&mut self, _: &mut Outbox<Self>) {
+    fn on_restart(&mut self, _: &mut Context<Self>) {
         (self.own, self.attempt) = (None, None);
         self.waiting.clear();
         match self.flaw {
@@ -386,8 +379,8 @@ impl Replica for Paxos {
         }
     }
 
-    fn properties(_: usize) -> Vec<Box<dyn Property<Self>>> {
-        vec![Box::<Agreement>::default(), Box::<Validity>::default(), Box::<Learning>::default()]
+    fn properties() -> Vec<Property<Self>> {
+        vec![Agreement::property(), Validity::property(), Learning::property()]
     }
 
     /// Returns "promised 2.1, accepted 7 in 1.0" or "decided 7" for a space-time diagram.

@@ -1,7 +1,7 @@
 //! Agreement for each slot of a replicated log.
 
 use super::command::{Command, ReplicatedLog};
-use pillars_tools::cluster::Property;
+use pillars_tools::actor::{Property, States};
 use std::collections::BTreeMap;
 
 /// The agreement property of a replicated log: no two replicas commit different commands in the
@@ -17,13 +17,22 @@ pub struct SlotAgreement {
     seen: BTreeMap<usize, u64>,
 }
 
-impl<R: ReplicatedLog> Property<R> for SlotAgreement {
-    fn name(&self) -> &'static str {
-        "agreement in every slot (Lamport 2001, section 3)"
+impl SlotAgreement {
+    /// The property, for `Actor::properties`.
+    pub fn property<R: ReplicatedLog + 'static>() -> Property<R> {
+        Property::new(
+            "agreement in every slot (Lamport 2001, section 3)",
+            Self::default(),
+            Self::check,
+        )
     }
 
-    fn check(&mut self, node: usize, replicas: &[R]) -> Result<(), String> {
-        let replica = &replicas[node];
+    fn check<R: ReplicatedLog>(
+        &mut self,
+        node: usize,
+        replica: &R,
+        _: &States,
+    ) -> Result<(), String> {
         if !replica.is_honest() {
             return Ok(());
         }

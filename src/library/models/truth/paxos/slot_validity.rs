@@ -1,7 +1,7 @@
 //! Validity for each slot of a replicated log.
 
 use super::command::{Command, ReplicatedLog};
-use pillars_tools::cluster::Property;
+use pillars_tools::actor::{Property, States};
 use pillars_tools::consistency::KeyValueCall;
 use std::collections::BTreeMap;
 
@@ -17,13 +17,22 @@ pub struct SlotValidity {
     asked: BTreeMap<(usize, usize), KeyValueCall>,
 }
 
-impl<R: ReplicatedLog> Property<R> for SlotValidity {
-    fn name(&self) -> &'static str {
-        "validity in every slot (Lamport 2001, section 2.1)"
+impl SlotValidity {
+    /// The property, for `Actor::properties`.
+    pub fn property<R: ReplicatedLog + 'static>() -> Property<R> {
+        Property::new(
+            "validity in every slot (Lamport 2001, section 2.1)",
+            Self::default(),
+            Self::check,
+        )
     }
 
-    fn check(&mut self, node: usize, replicas: &[R]) -> Result<(), String> {
-        let replica = &replicas[node];
+    fn check<R: ReplicatedLog>(
+        &mut self,
+        node: usize,
+        replica: &R,
+        _: &States,
+    ) -> Result<(), String> {
         let (applied, asked) = (replica.applied(), replica.asked());
         let (from, known) = self.seen.insert(node, (applied, asked.len())).unwrap_or_default();
         let news = asked.get(known..).unwrap_or(asked);

@@ -1,6 +1,6 @@
 //! Variants of Raft with a typical mistake, to test checkers and searches.
 
-use super::replica::Raft;
+use super::node::Raft;
 use super::settings::Reads;
 
 /// Deliberately broken variants of the protocol.
@@ -45,6 +45,13 @@ impl Raft {
     /// 6.2).
     pub fn applying_twice(mut self) -> Self {
         self.settings.broken.applies_twice = true;
+        self
+    }
+
+    /// Breaks [`Raft::on_disk`]: a node writes, but never syncs. A crash can then lose its vote, and entries that it has
+    /// acknowledged.
+    pub fn without_sync(mut self) -> Self {
+        self.settings.broken.skips_syncs = true;
         self
     }
 

@@ -4,11 +4,12 @@
 
 mod broken;
 mod clients;
+mod disk;
 mod log;
 mod members;
 mod message;
+mod node;
 pub mod properties;
-mod replica;
 mod replication;
 mod scenarios;
 mod settings;
@@ -19,7 +20,7 @@ mod voting;
 pub use log::{ClientCommand, Command, CommandId, Entry};
 pub use members::{Members, Nodes};
 pub use message::RaftMessage;
-pub use replica::Raft;
+pub use node::Raft;
 pub use scenarios::FaultSchedule;
 pub use spec::{RaftAction, RaftFlaw, RaftSpec, RaftState};
 pub use store::Snapshot;

@@ -1,7 +1,7 @@
 //! Fault schedules that correct Raft survives, but an implementation with a particular mistake does
 //! not.
 
-use super::replica::Raft;
+use super::node::Raft;
 use pillars_core::sim::Distribution;
 use pillars_tools::cluster::Scenario;
 

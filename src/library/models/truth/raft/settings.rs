@@ -1,7 +1,7 @@
 //! The settings of a Raft replica: correct variants of the protocol.
 
 use super::members::Nodes;
-use super::replica::Raft;
+use super::node::Raft;
 use pillars_core::checks::positive;
 use pillars_tools::cluster::Setting;
 use pillars_tools::encoded;
@@ -15,6 +15,7 @@ pub(super) struct Settings {
     pub reads: Reads,
     pub snapshot_every: Option<u64>,
     pub batch: usize,
+    pub has_disk: bool,
     pub begins_with_nothing: bool,
     pub first_leader: Option<usize>,
     pub voters: Option<Nodes>,
@@ -46,11 +47,12 @@ pub(super) struct Broken {
     pub ignores_logs: bool,
     pub applies_twice: bool,
     pub changes_at_once: bool,
+    pub skips_syncs: bool,
 }
 
 encoded! {
     struct Settings {
-        timeouts, heartbeat, pre_vote, reads, snapshot_every, batch, begins_with_nothing,
+        timeouts, heartbeat, pre_vote, reads, snapshot_every, batch, has_disk, begins_with_nothing,
         first_leader, voters, plan, broken
     }
 }
@@ -58,7 +60,7 @@ encoded! { enum Reads { Logged, Confirmed, Leased(f64), Unchecked } }
 encoded! {
     struct Broken {
         quorum_short, counts_earlier_terms, forgets_votes, ignores_logs, applies_twice,
-        changes_at_once
+        changes_at_once, skips_syncs
     }
 }
 
@@ -71,6 +73,7 @@ impl Default for Settings {
             reads: Reads::Logged,
             snapshot_every: None,
             batch: 100,
+            has_disk: false,
             begins_with_nothing: true,
             first_leader: None,
             voters: None,
@@ -86,7 +89,7 @@ impl Settings {
         self.pre_vote || matches!(self.reads, Reads::Leased(_)) || !self.plan.is_empty()
     }
 
-    /// The members planned for this time, if there is a plan.
+    /// The members that are planned for this time, if any are.
     pub fn planned(&self, now: f64) -> Option<Nodes> {
         let due = self.plan.iter().filter(|(at, _)| *at <= now);
         due.max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, nodes)| *nodes)
@@ -202,6 +205,26 @@ impl Raft {
              0; use 100, for example"
         );
         self.settings.snapshot_every = Some(every as u64);
+        self
+    }
+
+    /// Keeps the log, the term and the vote on the node's disk, and not in stable storage. A crash then loses
+    /// what has not been synced, and each sync takes the time of `Scenario::disk`.
+    ///
+    /// The node writes in batches, as etcd does: all entries that arrive during one sync share the next. A leader
+    /// writes a batch while its followers do, and a follower acknowledges a batch when its sync has ended.
+    ///
+    /// ```
+    /// # use pillars_core::sim::Distribution;
+    /// # use pillars_tools::{actor::System, cluster::Scenario};
+    /// # use pillars_truth::raft::Raft;
+    /// let busy = Scenario::nodes(3).clients(30).think(0.0).disk(Distribution::deterministic(10.0));
+    /// let raft = System::of(3, |node| Raft::new(node).led_by(0).on_disk());
+    /// // The run lasts for a second, in which a disk does 100 syncs.
+    /// assert!(raft.outcome(&busy, 0).history.len() > 500);
+    /// ```
+    pub fn on_disk(mut self) -> Self {
+        self.settings.has_disk = true;
         self
     }
 

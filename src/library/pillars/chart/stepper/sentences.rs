@@ -98,7 +98,7 @@ pub fn tell(
     for moment in
         moments.iter().filter(|it| changes.get(&it.node).is_some_and(|it| !it.deeds().is_empty()))
     {
-        // The timer of a replica may change a state and do nothing else.
+        // A timer may change a state and do nothing else.
         if !teller.parts.contains_key(&moment.node) {
             teller.cause(moment, repeats);
             teller.parts.entry(moment.node).or_default();

@@ -151,12 +151,11 @@ impl<'a> Cards<'a> {
         }
     }
 
-    /// In a run without time, a timer is due in the step in which it fires. A replica cannot cancel its timers, so only
-    /// those count that have an effect.
+    /// In a run without time, a timer is due in the step in which it fires.
     fn timer(&self, moment: &Moment) -> Option<(String, f64, Option<f64>)> {
-        let timers = moment.timers.iter().filter_map(|it| {
+        let timers = moment.timers.iter().map(|it| {
             let fires = self.firings.get(&(moment.node, &it.text, it.set.to_bits())).copied();
-            (fires.is_some() || !it.text.is_empty()).then_some((it, it.due.or(fires)))
+            (it, it.due.or(fires))
         });
         let time = |due: Option<f64>| due.unwrap_or(f64::INFINITY);
         let (timer, due) = timers.min_by(|a, b| time(a.1).total_cmp(&time(b.1)))?;

@@ -42,7 +42,7 @@ pub struct Design {
 
 #[derive(Clone)]
 pub enum Model {
-    /// A crash erases the memory of the `volatile` nodes. That of a `Replica` counts as stored on disk.
+    /// A crash erases the memory of the `volatile` nodes. The others have stable storage.
     Cluster {
         scenario: Box<Scenario>,
         nodes: Vec<String>,

@@ -11,7 +11,7 @@ use crate::display::{Bundle, Rich};
 use crate::experiment::OverTime;
 use crate::text::cut;
 use crate::tools::actor::{Service, System};
-use crate::tools::cluster::{Outcome, Replica, Scenario, Workload};
+use crate::tools::cluster::{Outcome, Scenario, Workload};
 use crate::tools::consistency::Verdict;
 use crate::work::Queue;
 use design::{Design, Judged, Model, Simulate, disturbed};
@@ -58,36 +58,13 @@ impl LiveView {
     pub fn of<O: Service>(name: &str, system: &System<O>, scenario: &Scenario) -> Self {
         let own = system.clone();
         let nodes = system.unstarted().into_iter().enumerate();
-        let volatile = nodes.filter(|(_, (_, it))| !it.is_persistent()).map(|(node, _)| node);
+        let volatile = nodes.filter(|(_, (_, it))| !it.has_stable_storage()).map(|(node, _)| node);
         Self::cluster(
             name,
             system.roles(),
             volatile.collect(),
             scenario,
             Arc::new(move |it, frame| judged(&own.outcome(it, 0), frame)),
-        )
-    }
-
-    /// The same for a `Replica` of your own. `replica(k)` makes that of node k.
-    ///
-    /// An earlier form, succeeded by [`LiveView::of`]: for one of the library's stores, write
-    /// `LiveView::of("Raft", &System::of(3, Raft::new), &scenario)`.
-    ///
-    /// # Panics
-    /// If there are more than 12 nodes.
-    #[track_caller]
-    pub fn of_replicas<R: Replica>(
-        name: &str,
-        replica: impl Fn(usize) -> R + Send + Sync + 'static,
-        scenario: &Scenario,
-    ) -> Self {
-        let roles = [("node".to_owned(), 0..scenario.extent().0)];
-        Self::cluster(
-            name,
-            &roles,
-            vec![],
-            scenario,
-            Arc::new(move |it, frame| judged(&it.run(&replica, 0), frame)),
         )
     }
 

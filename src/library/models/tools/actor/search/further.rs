@@ -79,7 +79,7 @@ impl Stages {
         } else {
             Liveness::WithMinorityDown
         };
-        let can_try = self.prunes.is_empty() && self.before.is_empty() && !design.has_replicas();
+        let can_try = self.prunes.is_empty() && self.before.is_empty();
         if !(check.lacks_crashes() && can_try && design.fuzzer.stated_liveness() >= needed) {
             return;
         }

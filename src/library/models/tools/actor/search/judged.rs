@@ -10,7 +10,7 @@ use crate::verdict::Judgement;
 use pillars_core::number::grouped;
 
 const NEW_CALL: &str = "a new call is answered once the nodes have settled";
-const OWN: &str = "the replica's own properties";
+const OWN: &str = "the actors' own properties";
 
 const UNFINISHED: &str =
     "the search for a lack of progress has not finished; prune it, or raise the limit";
@@ -66,7 +66,7 @@ impl Evidence<'_> {
     pub fn excused(&self) -> Vec<String> {
         let liveness = self.reach().map_or_else(Vec::new, |_| self.all_liveness());
         let excused = liveness.iter().filter(|it| self.is_excused(it));
-        let own = (self.design.monitor.is_some() && self.is_bounded).then(|| OWN.to_owned());
+        let own = (!self.design.monitor.is_empty() && self.is_bounded).then(|| OWN.to_owned());
         excused.map(|(name, _)| format!("the promise “{name}”")).chain(own).collect()
     }
 
@@ -121,7 +121,7 @@ impl Evidence<'_> {
         for (name, why) in [doubts(stated), gaps.empty.clone(), doubts(implied)].concat() {
             judgement = judgement.unchecked(name, &why);
         }
-        if self.design.monitor.is_some() && !self.is_bounded {
+        if !self.design.monitor.is_empty() && !self.is_bounded {
             judgement = judgement.unchecked(OWN, REMEMBERS);
         }
         let all = self.safety().into_iter().chain(sometimes).chain(liveness.iter().map(|it| it.0));

@@ -22,8 +22,7 @@ impl Stalls<'_, '_> {
     pub fn fair_loop(&mut self) -> Option<Loop> {
         let (found, has_any) = self.lasting_loop();
         self.met.relies_on_chance = has_any;
-        // The draws of a replica are fixed, so any loop may be one that chance would end.
-        found.filter(|_| !self.space.sites.reactions.has_fixed_draws)
+        found
     }
 
     /// Also returns whether there is any fair loop that breaks a promise.

@@ -20,7 +20,7 @@ const CHOICES: usize = 10_000;
 pub(super) const READS_CLOCK: &str =
     "a node reads a clock, but a search has no time; use timers instead, or fuzz the system";
 
-/// A state of one node, which waits for no sync.
+/// A state of one node. It waits for a sync only if a handler runs at the end of that sync.
 pub(super) struct Local {
     pub node: Node,
     /// Whether the node may still crash. Otherwise its disk does not matter, and is kept empty.
@@ -29,9 +29,11 @@ pub(super) struct Local {
     pub memory: u32,
     /// The stimuli of its timers.
     pub timers: Vec<u32>,
+    /// The stimulus that ends its sync.
+    pub sync: Option<u32>,
 }
 
-/// One way in which a node reacts to a stimulus, up to its next state without a pending sync.
+/// One way in which a node reacts to a stimulus, up to its next [`Local`] state.
 #[derive(Clone, Default)]
 pub(super) struct Reaction {
     pub stimulus: u32,
@@ -72,8 +74,6 @@ pub(super) struct Reactions<'a> {
     pub all: Vec<Reaction>,
     memo: Memo<Span>,
     pub failure: Option<Failure>,
-    /// Whether a replica has drawn random numbers, of which only one sequence is tried.
-    pub has_fixed_draws: bool,
     /// Whether an actor has shown a log.
     pub has_logs: bool,
     /// The kinds of message and timer in the reactions that have happened.
@@ -95,7 +95,6 @@ impl<'a> Reactions<'a> {
             all: vec![],
             memo: Memo::default(),
             failure: None,
-            has_fixed_draws: false,
             has_logs: false,
             seen: Seen::default(),
             bytes: 0,
@@ -128,11 +127,11 @@ impl<'a> Reactions<'a> {
         if is_new {
             self.bytes += 1024 + 2 * key.len();
             let memory = self.memory_keys.number(&key[..memory]).0;
-            self.has_logs =
-                self.has_logs || !node.is_persistent() && !node.program.log().1.is_empty();
+            self.has_logs = self.has_logs || !node.program.log().1.is_empty();
             let timer = |it: &Timer| self.stimulus(node.number(), Action::Timer(it.value.clone()));
             let timers = node.timers.iter().map(timer).collect();
-            self.locals.push(Local { node, may_crash, memory, timers });
+            let sync = node.awaits_sync().then(|| self.stimulus(node.number(), Action::Sync));
+            self.locals.push(Local { node, may_crash, memory, timers, sync });
         }
         number
     }
@@ -182,6 +181,7 @@ impl<'a> Reactions<'a> {
             Action::Start => (3, (0, 0), None),
             Action::Restart { .. } => (4, (0, 0), None),
             Action::Lose { from, message } => (6, (*from, 0), Some(message)),
+            Action::Sync => (7, (0, 0), None),
             _ => (5_u8, (0, 0), None),
         };
         (node, kind, numbers).write(&mut key);
@@ -234,7 +234,7 @@ impl<'a> Reactions<'a> {
             let (mut node, mut reaction) = (before.clone(), so_far.clone());
             let mut around = Surroundings { script, ..Surroundings::default() };
             let mut outputs = vec![];
-            let handled = checked(|| node.run(&event, &mut around, &mut outputs));
+            let handled = checked(|| node.run(event.clone(), &mut around, &mut outputs));
             reaction.seen |= around.seen;
             reaction.is_random |= around.chosen.iter().any(|(_, options)| *options > 1);
             if self.network.has_rounds {
@@ -246,7 +246,6 @@ impl<'a> Reactions<'a> {
             }
             let given = Given { choices: around.choices(), ..Given::default() };
             reaction.steps.push(Step { given, ..step.clone() });
-            self.has_fixed_draws |= around.chosen.iter().any(|(_, options)| *options == 0);
             tried += 1;
             let unsuitable = |why: &str| {
                 Some(Failure::Unsuitable(format!(
@@ -299,14 +298,15 @@ impl<'a> Reactions<'a> {
                     Output::Timer(..) | Output::Sync => {}
                 }
             }
-            if !node.is_syncing {
+            // A node that learns when its sync ends can tell whether other steps come first, so that end is a step of its own.
+            if !node.is_syncing || node.awaits_sync() {
                 break;
             }
             // A node that crashes again while it recovers is followed once.
             if branches.may_crash && reaction.crashes < 2 {
                 self.crash(&node, &reaction, branches);
             }
-            node.run(&Event::Synced, &mut Surroundings::default(), &mut vec![]);
+            node.run(Event::Synced, &mut Surroundings::default(), &mut vec![]);
             reaction.steps.push(Step::new(branches.number, Action::Sync));
         }
         reaction.local = self.local(node, branches.may_crash);
@@ -358,13 +358,13 @@ fn drop_repeated_writes(before: &Node, after: &mut Node) {
             Effect::Change(Change::Append(record)) if known.contains(&record.bytes()) => {
                 with.disk.unsynced.push(Change::Append(record.clone()));
             }
-            Effect::Change(_) => return,
+            Effect::Change(_) | Effect::SyncThen(_) => return,
             Effect::Output(_) => {}
         }
     }
     with.crash(0);
     let [without, with] = [without, with].map(|mut node| {
-        let start = || node.run(&Event::Start, &mut Surroundings::default(), &mut vec![]);
+        let start = || node.run(Event::Start, &mut Surroundings::default(), &mut vec![]);
         checked(start).ok().map(|()| memory(&node))
     });
     if with.is_some() && with == without {

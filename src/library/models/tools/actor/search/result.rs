@@ -175,7 +175,7 @@ impl fmt::Display for Coverage {
 ///
 /// The search for a lack of progress is often too large to include crashes. The checker then tries one
 /// crash at each of the first steps of a run, and the verdict counts these runs. It does not do so after
-/// `prune`, from a replay, or for a `Replica`. The bounds of the first sentence have no crash in either case.
+/// `prune`, or from a replay. The bounds of the first sentence have no crash in either case.
 #[derive(Clone)]
 pub struct ModelCheck {
     pub(super) searches: Vec<Coverage>,

@@ -23,6 +23,7 @@ pub(super) struct Move {
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Kind {
+    /// A message arrives, or a sync ends.
     Receive,
     /// A message arrives, and a copy of it stays in flight.
     Repeat,
@@ -120,15 +121,16 @@ impl<'a> Sites<'a> {
         }
     }
 
-    /// Whether no message can arrive at a site.
+    /// Whether no message can arrive at a site, and no sync can end.
     pub fn is_quiet(&self, site: u32) -> bool {
-        self.inbox(site).is_empty() || !self.node(site).is_up
+        self.inbox(site).is_empty() && !self.node(site).is_syncing || !self.node(site).is_up
     }
 
-    /// The stimuli of the messages that can arrive at a site, and of its timers.
+    /// The stimuli of the messages that can arrive at a site, of its timers, and of the end of its sync.
     pub fn tasks(&self, site: u32) -> impl Iterator<Item = u32> {
         let inbox = if self.node(site).is_up { self.inbox(site) } else { &[] };
-        inbox.iter().chain(&self.reactions.locals[self.local(site) as usize].timers).copied()
+        let local = &self.reactions.locals[self.local(site) as usize];
+        inbox.iter().chain(&local.timers).chain(&local.sync).copied()
     }
 
     /// Whether nothing is left to happen at these sites.
@@ -240,6 +242,7 @@ impl<'a> Sites<'a> {
             }
         }
         let state = &self.reactions.locals[local as usize];
+        causes.extend(state.sync.map(|it| (it, it, Kind::Receive)));
         for (it, timer) in state.timers.iter().zip(&state.node.timers) {
             let is_early = network.has_rounds && !timer.has_waited;
             causes.push((*it, *it, if is_early { Kind::EarlyTimer } else { Kind::Timer }));

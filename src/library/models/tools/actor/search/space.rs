@@ -3,7 +3,7 @@
 use super::super::design::{Condition, Design, Goal};
 use super::super::links::Fate;
 use super::super::node::Node;
-use super::super::states::States;
+use super::super::states::{Nodes, States};
 use super::super::step::Action;
 use super::super::world::World;
 use super::deadlines::{Deadlines, Due};
@@ -309,7 +309,7 @@ impl<'a> Space<'a> {
             let is_reached = goal.is_some_and(|goal| (goal.is_reached)(states, ledger));
             (if is_reached { Look::Goal } else { Look::Open }, marks)
         };
-        let mut states = States { nodes: nodes.clone(), answered: ledger.answered };
+        let states = States { nodes: Nodes::Gathered(&nodes), answered: ledger.answered };
         let (mut look, marks) = judge(&states);
         if self.sites.reactions.has_logs && logs_conflict(design, &states) {
             look = Look::Broken;
@@ -325,8 +325,9 @@ impl<'a> Space<'a> {
             for node in (set.last().map_or(0, |last| last + 1)..nodes.len()).filter(may_crash) {
                 pillars_core::interrupt::tick();
                 let down = [&set[..], &[node]].concat();
-                states.nodes.clone_from(&nodes);
-                down.iter().for_each(|it| states.nodes[*it] = &crashed[*it]);
+                let mut after = nodes.clone();
+                down.iter().for_each(|it| after[*it] = &crashed[*it]);
+                let states = States { nodes: Nodes::Gathered(&after), ..states };
                 (look, self.tried) = (judge(&states).0, self.tried + 1);
                 if look != Look::Open {
                     self.last_crashes = down;
@@ -362,10 +363,14 @@ impl<'a> Space<'a> {
 fn logs_conflict(design: &Design, states: &States) -> bool {
     design.roles.0.iter().any(|(_, nodes)| {
         let mut terms = BTreeMap::new();
-        states.nodes[nodes.clone()].iter().filter(|node| node.is_up).any(|node| {
-            let (compacted, entries) = node.program.log();
-            let mut committed = (compacted..).zip(entries).filter(|(_, entry)| entry.is_committed);
-            committed.any(|(index, entry)| *terms.entry(index).or_insert(entry.term) != entry.term)
-        })
+        nodes.clone().filter_map(|node| states.nodes.get(node)).filter(|node| node.is_up).any(
+            |node| {
+                let (compacted, entries) = node.program.log();
+                let mut committed =
+                    (compacted..).zip(entries).filter(|(_, entry)| entry.is_committed);
+                committed
+                    .any(|(index, entry)| *terms.entry(index).or_insert(entry.term) != entry.term)
+            },
+        )
     })
 }

@@ -395,13 +395,10 @@ impl Stages {
     }
 
     fn assumptions(&self, space: &Space) -> String {
-        let (design, reactions) = (&self.design, &space.sites.reactions);
+        let design = &self.design;
         let mut text = space.network.described(design);
-        if design.monitor.is_some() {
-            text += " The replica's own properties are not checked.";
-        }
-        if reactions.has_fixed_draws {
-            text += " The replicas' random numbers are fixed.";
+        if !design.monitor.is_empty() {
+            text += " The actors' own properties are not checked.";
         }
         text
     }

@@ -91,7 +91,7 @@ impl Design {
     /// Whether the system tolerates all that a walk does.
     pub(super) fn can_walk(&self) -> bool {
         let is_asynchronous = [FaultKind::Delay, FaultKind::Pause].map(|it| self.fuzzer.allows(it));
-        is_asynchronous == [true; 2] && !self.has_replicas() && self.roles.nodes() > 1
+        is_asynchronous == [true; 2] && self.roles.nodes() > 1
     }
 }
 

@@ -1,7 +1,7 @@
 //! The audit of the nodes' logs during a run.
 
 use super::super::audit::REPLACED;
-use super::super::property::Broken;
+use super::super::broken::Broken;
 use super::Run;
 
 impl Run<'_> {

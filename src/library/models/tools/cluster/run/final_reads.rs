@@ -37,7 +37,7 @@ impl Run<'_> {
         self.client_totals = Some(self.client_totals());
         self.is_unsettled = self.are_nodes_changing();
 
-        // A replica need not serve several clients at once, so the further clients of swarm testing read nothing.
+        // A node need not serve several clients at once, so the further clients of swarm testing read nothing.
         let mut readers = if scenario.swarm.is_some() { scenario.nodes } else { scenario.clients };
         if self.has_many_keys() {
             readers = scenario.roles[0];

@@ -11,14 +11,13 @@ mod visitors;
 
 use super::auditor::Auditor;
 use super::brief::arrow_label;
+use super::broken::{Broken, FLOODS, caught};
 use super::clients::Calls;
 use super::demand::RetryBudget;
 use super::logs::LogChange;
 use super::machine::Machine;
 use super::nodes::{Input, Nodes, Turn, UNDER_WAY};
 use super::outcome::{Asked, Course, Outcome, Unprinted};
-use super::pace::Timers;
-use super::property::{Broken, FLOODS, caught};
 use super::recorder::{Recorder, name_requests};
 use super::recording::{Cause, Recording, Sent};
 use super::saboteur::NodeStep;
@@ -137,7 +136,6 @@ struct Run<'a> {
     auditor: Option<Auditor>,
     /// The violation that the auditor has found. It does not end the run.
     replaced: Option<Broken>,
-    timers: Timers,
     visitors: Option<Visitors<'a>>,
     /// Each retry, with the attempt before it.
     repeats: Vec<(usize, usize)>,
@@ -187,7 +185,6 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         steps: 0,
         auditor: scenario.audit.map(|it| Auditor::new(&scenario.roles, it, allowance)),
         replaced: None,
-        timers: Timers::default(),
         visitors: Visitors::of(scenario, number),
         repeats: vec![],
         retry_budget: scenario.demand.retry_budget.map(RetryBudget::new),
@@ -214,7 +211,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
         run: number,
         broken: run.replaced.or(run.broken),
         notes,
-        watched: run.nodes.watched(run.timers),
+        watched: run.nodes.watched(),
         course: Course {
             nodes: scenario.nodes,
             until: scenario.until,
@@ -368,12 +365,11 @@ impl Run<'_> {
         }
         self.has_done(node);
         if let Some(saboteur) = &mut self.machine.saboteur {
-            saboteur.responses.input = input;
+            saboteur.input = input;
         }
         self.check_volume();
         self.sends(node);
         for (delay, name) in self.turn.timers.drain(..) {
-            self.timers.add(delay, false);
             self.machine.set_timer(node, delay, name);
         }
         if let Some(recorder) = &mut self.machine.recorder {
@@ -381,7 +377,7 @@ impl Run<'_> {
         }
         let begins_sync = std::mem::take(&mut self.turn.begins_sync);
         if begins_sync {
-            self.machine.sync(node);
+            self.machine.sync(node, self.turn.records);
         }
         self.record_disk(node, self.turn.is_syncing, self.turn.waiting_syncs);
         let has_answered = self.answers();
@@ -408,7 +404,7 @@ impl Run<'_> {
         self.checks(node);
         if self.steps > self.scenario.steps && self.steps > self.most_steps() {
             let what = format!(
-                "the replicas took {} steps in {now:.0} ms and have not come to rest; does one send \
+                "the nodes took {} steps in {now:.0} ms and have not come to rest; does one send \
                  messages or set timers without end?",
                 self.most_steps()
             );
@@ -441,7 +437,7 @@ impl Run<'_> {
     }
 
     fn floods(&mut self, node: usize, what: String, advice: &str) {
-        assert!(self.scenario.is_caught, "Scenario::survey: {what}{advice}");
+        assert!(self.scenario.is_caught, "System::simulate: {what}{advice}");
         self.breaks(node, FLOODS, what);
     }
 

@@ -9,8 +9,7 @@ use super::Run;
 
 /// The state of a run at the start of the period in which its nodes are watched.
 pub(super) struct SettlingSnapshot {
-    memories: Option<Vec<u8>>,
-    delivered: u64,
+    memories: Vec<u8>,
     /// The calendar's number for the latest event that had been scheduled.
     scheduled: u64,
 }
@@ -25,7 +24,6 @@ impl Run<'_> {
     pub(super) fn take_snapshot(&mut self) {
         self.snapshot = Some(SettlingSnapshot {
             memories: self.nodes.memories(),
-            delivered: self.machine.delivered,
             scheduled: self.machine.calendar.scheduled(),
         });
     }
@@ -33,13 +31,8 @@ impl Run<'_> {
     pub(super) fn are_nodes_changing(&self) -> bool {
         let Some(before) = &self.snapshot else { return false };
 
-        let has_changed = match &before.memories {
-            Some(_) => self.nodes.memories() != before.memories,
-            // The memory of a replica cannot be seen, so any message may have changed it.
-            None => self.machine.delivered > before.delivered,
-        };
         let mut pending = self.machine.calendar.pending();
-        has_changed
+        self.nodes.memories() != before.memories
             || pending.any(|(number, event)| number <= before.scheduled && self.reaches_node(event))
     }
 

@@ -1,10 +1,11 @@
 //! The client that runs on each replica's node. It is not part of the replica, and is honest even if the replica is
 //! faulty.
 
-use super::{Pbft, PbftMessage, RETRY};
+use super::{Pbft, PbftMessage};
 use crate::paxos::Command;
 use crate::retransmission::Retransmission;
-use pillars_tools::cluster::{Outbox, Replica, Request};
+use pillars_tools::actor::{Actor, Context};
+use pillars_tools::cluster::Request;
 use pillars_tools::consistency::{KeyValueCall, RegisterReply};
 use pillars_tools::encoded;
 
@@ -26,48 +27,48 @@ impl Pbft {
         &mut self,
         request: Request,
         call: KeyValueCall,
-        out: &mut Outbox<Self>,
+        cx: &mut Context<Self>,
     ) {
         // If the retry timer is already running, its next tick comes too soon.
         let (number, retransmission) =
             (request.number(), Retransmission::after(self.retries.into()));
         self.pending.insert(number, Pending { request, call, replies: vec![], retransmission });
         self.asks(
-            self.primary(out.nodes()),
+            self.primary(cx.nodes()),
             vec![Command::Call { node: self.node, number, call }],
-            out,
+            cx,
         );
-        self.sets_retry_timer(out);
+        self.sets_retry_timer(cx);
     }
 
     /// Sends the overdue requests to all replicas, and forgets those that nobody waits for.
-    pub(super) fn asks_all(&mut self, out: &mut Outbox<Self>) {
+    pub(super) fn asks_all(&mut self, cx: &mut Context<Self>) {
         self.retries = false;
-        self.pending.retain(|_, pending| !out.has_expired(pending.request));
+        self.pending.retain(|_, pending| !cx.has_expired(pending.request));
         let mut commands = vec![];
         for (&number, pending) in &mut self.pending {
             if pending.retransmission.tick() {
                 commands.push(Command::Call { node: self.node, number, call: pending.call });
             }
         }
-        for to in (0..out.nodes()).filter(|_| !commands.is_empty()) {
-            self.asks(to, commands.clone(), out);
+        for to in (0..cx.nodes()).filter(|_| !commands.is_empty()) {
+            self.asks(to, commands.clone(), cx);
         }
-        self.sets_retry_timer(out);
+        self.sets_retry_timer(cx);
     }
 
-    fn sets_retry_timer(&mut self, out: &mut Outbox<Self>) {
+    fn sets_retry_timer(&mut self, cx: &mut Context<Self>) {
         if !self.retries && !self.pending.is_empty() {
             self.retries = true;
-            out.set_timer(self.patience, RETRY);
+            cx.set_timer(PbftMessage::Retry, self.patience);
         }
     }
 
     /// Sends requests to a replica.
-    fn asks(&mut self, to: usize, commands: Vec<Command>, out: &mut Outbox<Self>) {
+    fn asks(&mut self, to: usize, commands: Vec<Command>, cx: &mut Context<Self>) {
         match to == self.node {
-            true => self.message(to, PbftMessage::Request { commands }, out),
-            false => out.send(to, PbftMessage::Request { commands }),
+            true => self.on_message(to, PbftMessage::Request { commands }, cx),
+            false => cx.send(to, PbftMessage::Request { commands }),
         }
     }
 
@@ -77,15 +78,15 @@ impl Pbft {
         from: usize,
         number: usize,
         reply: RegisterReply,
-        out: &mut Outbox<Self>,
+        cx: &mut Context<Self>,
     ) {
-        let needed = self.most_faults(out.nodes()) + 1;
+        let needed = self.most_faults(cx.nodes()) + 1;
         let Some(pending) = self.pending.get_mut(&number) else { return };
         if !pending.replies.contains(&(from, reply)) {
             pending.replies.push((from, reply));
         }
         if pending.replies.iter().filter(|(_, other)| *other == reply).count() >= needed {
-            out.reply(pending.request, reply);
+            cx.reply(pending.request, reply);
             self.pending.remove(&number);
         }
     }

@@ -52,6 +52,12 @@ pub enum PbftMessage {
     Lacks { from: u64 },
     /// The requests in these slots are committed.
     Committed { slots: Vec<(u64, Command)> },
+    /// The periodic timer, at which a replica repeats what may have been lost.
+    Tick,
+    /// The timer after which the node's client asks all replicas.
+    Retry,
+    /// The timer after which a replica demands another primary.
+    Alarm,
 }
 
 encoded! { struct Certificate { slot, view, command } }
@@ -60,7 +66,7 @@ encoded! {
     enum PbftMessage {
         Request { commands }, PrePrepare { view, slot, command }, Prepare { view, slot, command },
         Commit { view, slot, command }, Reply { replies }, ViewChange { view, baggage },
-        NewView { view, votes }, Lacks { from }, Committed { slots }
+        NewView { view, votes }, Lacks { from }, Committed { slots }, Tick, Retry, Alarm
     }
 }
 
@@ -90,6 +96,9 @@ impl fmt::Debug for PbftMessage {
             },
             Self::ViewChange { view, .. } => write!(f, "view {view}?"),
             Self::NewView { view, .. } => write!(f, "view {view} begins"),
+            Self::Tick => write!(f, "tick"),
+            Self::Retry => write!(f, "retry"),
+            Self::Alarm => write!(f, "view change"),
             Self::Lacks { from } => write!(f, "lacks {from} and later"),
             Self::Committed { slots } => match slots[..] {
                 [(slot, command)] => write!(f, "has {slot}: {command}"),

@@ -13,7 +13,8 @@ use crate::paxos::{Command, ReplicatedLog, SlotAgreement, SlotValidity, Store};
 use crate::retransmission::Retransmission;
 use PbftMessage::{Commit, Committed, Lacks, NewView, PrePrepare, Prepare, Reply, ViewChange};
 use client::Pending;
-use pillars_tools::cluster::{Outbox, Property, Replica, Request, Setting, compiled_here};
+use pillars_tools::actor::{Actor, Context, Property};
+use pillars_tools::cluster::{Request, Setting};
 use pillars_tools::consistency::{KeyValueCall, KeyValueSpec, RegisterReply};
 use pillars_tools::encoded;
 use slots::Slot;
@@ -52,7 +53,7 @@ pub const fn pbft_messages(nodes: usize) -> usize {
     2 * nodes * nodes.saturating_sub(1)
 }
 
-/// A replica of a key-value store that tolerates lying replicas by PBFT. Use it with a `Scenario`.
+/// A replica of a key-value store that tolerates lying replicas by PBFT.
 ///
 /// With n nodes it tolerates f faulty replicas, where f is the largest number below n / 3. Each
 /// node also has an honest client, which believes a response that f + 1 replicas give.
@@ -106,7 +107,6 @@ pub struct Pbft {
     begun: Option<PbftMessage>,
     told: BTreeMap<u64, Vec<(usize, Command)>>,
     early: Vec<(u64, u64, Command)>,
-    alarm: u64,
     is_armed: bool,
     changes: i32,
     /// The number of slots executed at the last tick, and when to ask for further ones if that number stays the same.
@@ -121,15 +121,9 @@ encoded! {
     struct Pbft {
         node, faults, quorum, behaviour, traitors, patience, timeout, asked, pending, retries, view,
         is_between, slots, committed, store, stable, next, known, requests, results, wanted, begun,
-        told, early, alarm, is_armed, changes, before, lacking, demanding
+        told, early, is_armed, changes, before, lacking, demanding
     }
 }
-
-/// The number of kinds of timers: a timer's number modulo this is its kind.
-const KINDS: u64 = 3;
-const TICK: u64 = 0;
-const RETRY: u64 = 1;
-const ALARM: u64 = 2;
 
 impl Pbft {
     /// Creates the replica for a node, with the greatest number of faults that the cluster can
@@ -160,7 +154,6 @@ impl Pbft {
             begun: None,
             told: BTreeMap::new(),
             early: vec![],
-            alarm: 0,
             is_armed: false,
             changes: 0,
             before: 0,
@@ -173,8 +166,8 @@ impl Pbft {
         (self.view % nodes as u64) as usize
     }
 
-    fn is_primary(&self, out: &Outbox<Self>) -> bool {
-        self.primary(out.nodes()) == self.node && !self.is_between
+    fn is_primary(&self, cx: &Context<Self>) -> bool {
+        self.primary(cx.nodes()) == self.node && !self.is_between
     }
 
     fn equivocates(&self) -> bool {
@@ -182,23 +175,23 @@ impl Pbft {
     }
 
     /// Delivers a message, without delay if it is to this node itself.
-    fn tell(&mut self, to: usize, message: PbftMessage, out: &mut Outbox<Self>) {
+    fn tell(&mut self, to: usize, message: PbftMessage, cx: &mut Context<Self>) {
         if to == self.node {
-            self.message(to, message, out);
+            self.on_message(to, message, cx);
         } else if self.behaviour != Some(ByzantineFault::Silent) {
-            out.send(to, message);
+            cx.send(to, message);
         }
     }
 
-    fn tell_all(&mut self, message: &PbftMessage, out: &mut Outbox<Self>) {
+    fn tell_all(&mut self, message: &PbftMessage, cx: &mut Context<Self>) {
         let node = self.node;
-        for to in (0..out.nodes()).filter(|to| *to != node) {
-            self.tell(to, message.clone(), out);
+        for to in (0..cx.nodes()).filter(|to| *to != node) {
+            self.tell(to, message.clone(), cx);
         }
-        self.message(self.node, message.clone(), out);
+        self.on_message(self.node, message.clone(), cx);
     }
 
-    fn hears_requests(&mut self, from: usize, commands: Vec<Command>, out: &mut Outbox<Self>) {
+    fn hears_requests(&mut self, from: usize, commands: Vec<Command>, cx: &mut Context<Self>) {
         let (mut replies, mut repeated) = (vec![], vec![]);
         for command in commands {
             let Command::Call { node, number, .. } = command else { continue };
@@ -207,24 +200,24 @@ impl Pbft {
                 continue;
             }
             let is_new = self.requests.insert((node, number), command).is_none();
-            self.arms(out);
-            if self.is_primary(out) {
-                self.orders(command, out);
+            self.arms(cx);
+            if self.is_primary(cx) {
+                self.orders(command, cx);
             } else if !is_new && !self.is_between && from == node && from != self.node {
                 repeated.push(command);
             }
         }
 
         if !replies.is_empty() {
-            self.answers(from, replies, out);
+            self.answers(from, replies, cx);
         }
         // The client repeats these requests, so the primary may not have received them.
-        self.tells_primary(repeated, out);
+        self.tells_primary(repeated, cx);
     }
 
-    fn tells_primary(&mut self, commands: Vec<Command>, out: &mut Outbox<Self>) {
+    fn tells_primary(&mut self, commands: Vec<Command>, cx: &mut Context<Self>) {
         if !commands.is_empty() {
-            self.tell(self.primary(out.nodes()), PbftMessage::Request { commands }, out);
+            self.tell(self.primary(cx.nodes()), PbftMessage::Request { commands }, cx);
         }
     }
 
@@ -232,16 +225,16 @@ impl Pbft {
         &mut self,
         node: usize,
         mut replies: Vec<(usize, RegisterReply)>,
-        out: &mut Outbox<Self>,
+        cx: &mut Context<Self>,
     ) {
         if self.behaviour == Some(ByzantineFault::Lies) {
             replies.iter_mut().for_each(|(_, reply)| *reply = RegisterReply::Value(Some(-1)));
         }
-        self.tell(node, Reply { replies }, out);
+        self.tell(node, Reply { replies }, cx);
     }
 
     /// As primary, assigns a request to the next slot.
-    fn orders(&mut self, command: Command, out: &mut Outbox<Self>) {
+    fn orders(&mut self, command: Command, cx: &mut Context<Self>) {
         let Command::Call { node, number, .. } = command else { return };
         if !self.known.insert((node, number)) {
             return;
@@ -249,31 +242,31 @@ impl Pbft {
         let (view, slot) = (self.view, self.next);
         self.next += 1;
         if !self.equivocates() {
-            return self.tell_all(&PrePrepare { view, slot, command }, out);
+            return self.tell_all(&PrePrepare { view, slot, command }, cx);
         }
         let mut others = self.requests.values().filter(|other| **other != command);
         let other = others.next().copied().unwrap_or(Command::Nothing);
         let node = self.node;
-        for to in (0..out.nodes()).filter(|to| *to != node) {
+        for to in (0..cx.nodes()).filter(|to| *to != node) {
             let command = if (to as u64 + slot) % 2 == 1 { command } else { other };
-            self.tell(to, PrePrepare { view, slot, command }, out);
+            self.tell(to, PrePrepare { view, slot, command }, cx);
         }
     }
 
     /// An equivocating replica agrees with every proposal.
-    fn flatters(&mut self, to: usize, message: &PbftMessage, out: &mut Outbox<Self>) {
+    fn flatters(&mut self, to: usize, message: &PbftMessage, cx: &mut Context<Self>) {
         let (PrePrepare { view, slot, command } | Prepare { view, slot, command }) = *message
         else {
             return;
         };
         let is_new = self.slots.entry(slot).or_default().flattered.insert((to, view));
         if is_new && to != self.node {
-            self.tell(to, Prepare { view, slot, command }, out);
-            self.tell(to, Commit { view, slot, command }, out);
+            self.tell(to, Prepare { view, slot, command }, cx);
+            self.tell(to, Commit { view, slot, command }, cx);
         }
     }
 
-    fn accepts(&mut self, slot: u64, command: Command, out: &mut Outbox<Self>) {
+    fn accepts(&mut self, slot: u64, command: Command, cx: &mut Context<Self>) {
         let view = self.view;
         let known = self.slots.entry(slot).or_default();
         if known.accepted.is_some_and(|(at, _)| at == view) {
@@ -284,17 +277,17 @@ impl Pbft {
             && !self.results.contains_key(&(node, number))
         {
             self.requests.insert((node, number), command);
-            self.arms(out);
+            self.arms(cx);
         }
-        if self.primary(out.nodes()) != self.node {
-            self.tell_all(&Prepare { view, slot, command }, out);
+        if self.primary(cx.nodes()) != self.node {
+            self.tell_all(&Prepare { view, slot, command }, cx);
         }
-        self.looks_at(slot, out);
+        self.looks_at(slot, cx);
     }
 
     /// Checks whether a slot has become prepared or committed.
-    fn looks_at(&mut self, slot: u64, out: &mut Outbox<Self>) {
-        let (quorum, view) = (self.quorum_of(out.nodes()), self.view);
+    fn looks_at(&mut self, slot: u64, cx: &mut Context<Self>) {
+        let (quorum, view) = (self.quorum_of(cx.nodes()), self.view);
         let Some(known) = self.slots.get_mut(&slot) else { return };
         let Some((at, command)) = known.accepted else { return };
         if at != view || self.is_between {
@@ -303,16 +296,16 @@ impl Pbft {
         let is_new = known.prepared.is_none_or(|(at, _)| at < view);
         if is_new && known.prepares.count(view, command) + 1 >= quorum {
             known.prepared = Some((view, command));
-            return self.tell_all(&Commit { view, slot, command }, out);
+            return self.tell_all(&Commit { view, slot, command }, cx);
         }
         let is_prepared = known.prepared == Some((view, command));
         if is_prepared && known.commits.count(view, command) >= quorum {
-            self.commits(slot, command, out);
+            self.commits(slot, command, cx);
         }
     }
 
     /// Commits a command in a slot, and executes all slots that have become ready.
-    fn commits(&mut self, slot: u64, command: Command, out: &mut Outbox<Self>) {
+    fn commits(&mut self, slot: u64, command: Command, cx: &mut Context<Self>) {
         self.committed.entry(slot).or_insert(command);
         while let Some(&command) = self.committed.get(&self.store.applied()) {
             let done = self.store.apply(&command);
@@ -324,55 +317,56 @@ impl Pbft {
                 self.changes = 0;
             }
             self.is_armed = false;
-            self.arms(out);
+            self.arms(cx);
             if let Some((node, number, reply)) = done {
                 self.results.insert((node, number), reply);
-                self.answers(node, vec![(number, reply)], out);
+                self.answers(node, vec![(number, reply)], cx);
             }
         }
     }
 
     /// Starts the timer after which the replica demands another primary.
-    fn arms(&mut self, out: &mut Outbox<Self>) {
+    fn arms(&mut self, cx: &mut Context<Self>) {
         if self.is_armed || self.requests.is_empty() && !self.is_between {
             return;
         }
         self.is_armed = true;
-        self.alarm += 1;
         let delay = self.timeout * 2f64.powi(self.changes.min(10));
-        out.set_timer(delay, ALARM + KINDS * self.alarm);
+        cx.set_timer(PbftMessage::Alarm, delay);
     }
 }
 
-impl Replica for Pbft {
+impl Actor for Pbft {
     type Object = KeyValueSpec;
     type Message = PbftMessage;
 
-    compiled_here!();
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
 
-    fn check(&self, setting: Setting) {
+    fn check_setting(&self, setting: Setting) {
         self.suits(setting);
     }
 
-    fn start(&mut self, out: &mut Outbox<Self>) {
-        out.set_timer(self.patience, TICK);
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer(PbftMessage::Tick, self.patience);
     }
 
-    fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
+    fn on_request(&mut self, request: Request, call: KeyValueCall, cx: &mut Context<Self>) {
         self.asked.push((request.number(), call));
-        self.asks_primary(request, call, out);
+        self.asks_primary(request, call, cx);
     }
 
-    fn message(&mut self, from: usize, message: PbftMessage, out: &mut Outbox<Self>) {
+    fn on_message(&mut self, from: usize, message: PbftMessage, cx: &mut Context<Self>) {
         if self.equivocates() {
-            self.flatters(from, &message, out);
+            self.flatters(from, &message, cx);
         }
         match message {
-            PbftMessage::Request { commands } => self.hears_requests(from, commands, out),
+            PbftMessage::Request { commands } => self.hears_requests(from, commands, cx),
             PrePrepare { view, slot, command } => {
-                let is_primary = from == (view % out.nodes() as u64) as usize;
+                let is_primary = from == (view % cx.nodes() as u64) as usize;
                 if is_primary && view == self.view && !self.is_between {
-                    self.accepts(slot, command, out);
+                    self.accepts(slot, command, cx);
                 } else if is_primary && view >= self.view {
                     // The message has arrived before the one that starts its view.
                     self.early.push((view, slot, command));
@@ -380,62 +374,56 @@ impl Replica for Pbft {
             }
             Prepare { view, slot, command } => {
                 // The pre-prepare counts as the primary's vote, so a prepare from it is ignored.
-                if view >= self.view && from != (view % out.nodes() as u64) as usize {
+                if view >= self.view && from != (view % cx.nodes() as u64) as usize {
                     let known = self.slots.entry(slot).or_default();
                     known.prepares.add(from, view, command);
-                    self.looks_at(slot, out);
+                    self.looks_at(slot, cx);
                 }
             }
             Commit { view, slot, command } => {
                 if view >= self.view {
                     self.slots.entry(slot).or_default().commits.add(from, view, command);
-                    self.looks_at(slot, out);
+                    self.looks_at(slot, cx);
                 }
             }
             Reply { replies } => {
                 for (number, reply) in replies {
-                    self.hears_reply(from, number, reply, out);
+                    self.hears_reply(from, number, reply, cx);
                 }
             }
-            ViewChange { view, baggage } => self.hears_wish(from, view, baggage, out),
+            ViewChange { view, baggage } => self.hears_wish(from, view, baggage, cx),
             NewView { view, votes } => {
-                if from == (view % out.nodes() as u64) as usize {
-                    self.hears_of_view(view, &votes, out);
+                if from == (view % cx.nodes() as u64) as usize {
+                    self.hears_of_view(view, &votes, cx);
                 }
             }
-            Lacks { from: first } if from != self.node => self.helps(from, first, out),
+            Lacks { from: first } if from != self.node => self.helps(from, first, cx),
             Lacks { .. } => {}
+            PbftMessage::Tick => self.ticks(cx),
+            PbftMessage::Retry => self.asks_all(cx),
+            PbftMessage::Alarm => {
+                let is_armed = std::mem::take(&mut self.is_armed);
+                if is_armed && (self.is_between || !self.requests.is_empty()) {
+                    self.wants(self.view + 1, cx);
+                }
+            }
             Committed { slots } => {
                 for (slot, command) in slots {
-                    self.hears_of_slot(from, slot, command, out);
+                    self.hears_of_slot(from, slot, command, cx);
                 }
             }
         }
     }
 
-    fn timer(&mut self, number: u64, out: &mut Outbox<Self>) {
-        match number % KINDS {
-            RETRY => self.asks_all(out),
-            ALARM if number / KINDS == self.alarm && self.is_armed => {
-                self.is_armed = false;
-                if self.is_between || !self.requests.is_empty() {
-                    self.wants(self.view + 1, out);
-                }
-            }
-            TICK => self.ticks(out),
-            _ => {}
-        }
-    }
-
-    fn restart(&mut self, out: &mut Outbox<Self>) {
+    fn on_restart(&mut self, cx: &mut Context<Self>) {
         self.pending.clear();
         (self.retries, self.is_armed) = (false, false);
-        self.arms(out);
-        self.start(out);
+        self.arms(cx);
+        self.on_start(cx);
     }
 
-    fn properties(_: usize) -> Vec<Box<dyn Property<Self>>> {
-        vec![Box::<SlotAgreement>::default(), Box::<SlotValidity>::default()]
+    fn properties() -> Vec<Property<Self>> {
+        vec![SlotAgreement::property(), SlotValidity::property()]
     }
 
     /// Returns "primary, view 1" or "leaves view 1" for a space-time diagram, and nothing for a

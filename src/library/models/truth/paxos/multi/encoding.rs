@@ -6,7 +6,7 @@ use pillars_tools::encoded;
 encoded! {
     struct MultiPaxos {
         flaw, quorums, heartbeat, timeout, promised, accepted, chosen, store, round, asked,
-        waiting, proposal_times, forwarding_times, decided, missing, role, leader, election
+        waiting, proposal_times, forwarding_times, decided, missing, role, leader
     }
 }
 encoded! { struct WaitingCall { request, call, forwarded } }

@@ -8,23 +8,22 @@ mod retransmission;
 use super::command::{Command, ReplicatedLog, Store};
 use super::flaw::PaxosFlaw;
 use super::multi_message::MultiPaxosMessage::{
-    self, Accept, Accepted, Chosen, Forward, Lacks, Leads, Prepare, Promise, Refused,
+    self, Accept, Accepted, Chosen, ElectionTimeout, Forward, Lacks, Leads, Prepare, Promise,
+    Refused, Tick,
 };
 use super::single::Ballot;
 use super::slot_agreement::SlotAgreement;
 use super::slot_validity::SlotValidity;
 use crate::retransmission::Retransmission;
 use pillars_core::checks::positive;
-use pillars_tools::cluster::{Outbox, Property, Replica, Request, Setting, compiled_here};
+use pillars_tools::actor::{Actor, Context, Property};
+use pillars_tools::cluster::{Request, Setting};
 use pillars_tools::consistency::{KeyValueCall, KeyValueSpec};
 use retransmission::{RoundTrips, Unanswered};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The name of the periodic timer. Other numbers belong to elections.
-const TICK: u64 = 0;
-
 /// A replica of a key-value store that orders all commands, reads included, in a log by
-/// Multi-Paxos. Use it with a `Scenario`.
+/// Multi-Paxos.
 ///
 /// The leader runs phase 1 once for all slots, and then only phase 2 for each command.
 ///
@@ -70,7 +69,6 @@ pub struct MultiPaxos {
     missing: Option<(u64, Retransmission)>,
     role: Role,
     leader: Option<usize>,
-    election: u64,
 }
 
 /// A client's call that has not been answered. It is repeated from when it is forwarded to another node until it is decided.
@@ -128,7 +126,6 @@ impl MultiPaxos {
             missing: None,
             role: Role::Follower,
             leader: None,
-            election: 0,
         }
     }
 
@@ -176,31 +173,29 @@ impl MultiPaxos {
     }
 
     /// Delivers a message, without delay if it is to this node itself.
-    fn tell(&mut self, to: usize, message: MultiPaxosMessage, out: &mut Outbox<Self>) {
-        match to == out.node() {
-            true => self.message(to, message, out),
-            false => out.send(to, message),
+    fn tell(&mut self, to: usize, message: MultiPaxosMessage, cx: &mut Context<Self>) {
+        match to == cx.node() {
+            true => self.on_message(to, message, cx),
+            false => cx.send(to, message),
         }
     }
 
-    fn tell_all(&mut self, message: MultiPaxosMessage, out: &mut Outbox<Self>) {
-        out.broadcast(message.clone());
-        self.message(out.node(), message, out);
+    fn tell_all(&mut self, message: MultiPaxosMessage, cx: &mut Context<Self>) {
+        cx.broadcast(message.clone());
+        self.on_message(cx.node(), message, cx);
     }
 
-    fn expects_a_leader(&mut self, out: &mut Outbox<Self>) {
-        self.election += 1;
-        let delay = self.timeout * (1.0 + out.random().uniform());
-        out.set_timer(delay, self.election);
+    fn expects_a_leader(&self, cx: &mut Context<Self>) {
+        cx.set_timer(ElectionTimeout, self.timeout..2.0 * self.timeout);
     }
 
-    fn stands(&mut self, out: &mut Outbox<Self>) {
-        self.expects_a_leader(out);
+    fn stands(&mut self, cx: &mut Context<Self>) {
+        self.expects_a_leader(cx);
         self.round = self.round.max(self.promised.0) + 1;
-        let ballot = (self.round, out.node());
+        let ballot = (self.round, cx.node());
         self.leader = None;
         self.role = Role::Candidate { ballot, promises: vec![], found: BTreeMap::new() };
-        self.tell_all(Prepare { ballot, from: self.store.applied() }, out);
+        self.tell_all(Prepare { ballot, from: self.store.applied() }, cx);
     }
 
     /// Steps down if there is a higher ballot than its own.
@@ -220,9 +215,9 @@ impl MultiPaxos {
         from: usize,
         of: Ballot,
         accepted: Vec<(u64, Ballot, Command)>,
-        out: &mut Outbox<Self>,
+        cx: &mut Context<Self>,
     ) {
-        let (quorum, _) = self.quorum_sizes(out.nodes());
+        let (quorum, _) = self.quorum_sizes(cx.nodes());
         let flaw = self.flaw;
         let Role::Candidate { ballot, promises, found } = &mut self.role else { return };
         let is_known = flaw != Some(PaxosFlaw::CountsTwice) && promises.contains(&from);
@@ -238,7 +233,7 @@ impl MultiPaxos {
         }
         if promises.len() >= quorum {
             let found = std::mem::take(found);
-            self.leads(of, &found, out);
+            self.leads(of, &found, cx);
         }
     }
 
@@ -248,7 +243,7 @@ impl MultiPaxos {
         &mut self,
         ballot: Ballot,
         found: &BTreeMap<u64, (Ballot, Command)>,
-        out: &mut Outbox<Self>,
+        cx: &mut Context<Self>,
     ) {
         let last = |slot: Option<&u64>| slot.map_or(0, |slot| slot + 1);
         let end = last(found.keys().next_back()).max(last(self.chosen.keys().next_back()));
@@ -259,117 +254,114 @@ impl MultiPaxos {
         let known = self.chosen.values().filter_map(id).collect();
         let open = BTreeMap::new();
         self.role = Role::Leader(Leadership { ballot, next: end, open, known });
-        self.leader = Some(out.node());
-        self.tell_all(Leads { ballot, applied: self.store.applied() }, out);
+        self.leader = Some(cx.node());
+        self.tell_all(Leads { ballot, applied: self.store.applied() }, cx);
 
         let mut slots = vec![];
         for slot in (self.store.applied()..end).filter(|it| !self.chosen.contains_key(it)) {
             let found = found.get(&slot).filter(|_| self.flaw != Some(PaxosFlaw::IgnoresAccepted));
             slots.push((slot, found.map_or(Command::Nothing, |(_, command)| *command)));
         }
-        self.proposes(slots, out);
-        self.asks_again(out);
+        self.proposes(slots, cx);
+        self.asks_again(cx);
     }
 
-    fn hears_of_leader(&mut self, from: usize, ballot: Ballot, out: &mut Outbox<Self>) {
+    fn hears_of_leader(&mut self, from: usize, ballot: Ballot, cx: &mut Context<Self>) {
         self.promised = ballot;
         self.gives_way(ballot);
-        if from != out.node() {
-            self.expects_a_leader(out);
+        if from != cx.node() {
+            self.expects_a_leader(cx);
         }
         if self.leader != Some(from) {
             self.leader = Some(from);
-            self.asks_again(out);
+            self.asks_again(cx);
         }
     }
 }
 
-impl Replica for MultiPaxos {
+impl Actor for MultiPaxos {
     type Object = KeyValueSpec;
     type Message = MultiPaxosMessage;
 
-    compiled_here!();
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
 
-    fn check(&self, setting: Setting) {
+    fn check_setting(&self, setting: Setting) {
         let (first, second) = self.quorum_sizes(setting.nodes);
         setting.has_quorums("MultiPaxos::quorums", first.max(second));
         let longest = 2.0 * self.timeout;
         setting.allows("MultiPaxos::timing", "longest election timeout", longest);
     }
 
-    fn start(&mut self, out: &mut Outbox<Self>) {
-        out.set_timer(self.heartbeat, TICK);
-        match out.node() {
-            0 => self.stands(out),
-            _ => self.expects_a_leader(out),
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer(Tick, self.heartbeat);
+        match cx.node() {
+            0 => self.stands(cx),
+            _ => self.expects_a_leader(cx),
         }
     }
 
-    fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
+    fn on_request(&mut self, request: Request, call: KeyValueCall, cx: &mut Context<Self>) {
         let number = request.number();
         self.asked.push((number, call));
         self.waiting.insert(number, WaitingCall { request, call, forwarded: None });
-        self.asks(&[number], out);
+        self.asks(&[number], cx);
     }
 
-    fn message(&mut self, from: usize, message: MultiPaxosMessage, out: &mut Outbox<Self>) {
+    fn on_message(&mut self, from: usize, message: MultiPaxosMessage, cx: &mut Context<Self>) {
         match message {
             Prepare { ballot, .. } | Accept { ballot, .. } | Leads { ballot, .. }
                 if ballot < self.promised =>
             {
-                self.tell(from, Refused { promised: self.promised }, out);
+                self.tell(from, Refused { promised: self.promised }, cx);
             }
             Prepare { ballot, from: first } => {
                 self.promised = ballot;
                 self.gives_way(ballot);
-                if from != out.node() {
-                    self.expects_a_leader(out);
+                if from != cx.node() {
+                    self.expects_a_leader(cx);
                 }
                 let slots = self.accepted.range(first..);
                 let accepted = slots.map(|(slot, (at, command))| (*slot, *at, *command)).collect();
-                self.tell(from, Promise { ballot, accepted }, out);
+                self.tell(from, Promise { ballot, accepted }, cx);
             }
             Accept { ballot, slots } => {
-                self.hears_of_leader(from, ballot, out);
+                self.hears_of_leader(from, ballot, cx);
                 for &(slot, command) in &slots {
                     self.accepted.insert(slot, (ballot, command));
                 }
                 let slots = slots.into_iter().map(|(slot, _)| slot).collect();
-                self.tell(from, Accepted { ballot, slots }, out);
+                self.tell(from, Accepted { ballot, slots }, cx);
             }
             Leads { ballot, applied } => {
-                self.hears_of_leader(from, ballot, out);
+                self.hears_of_leader(from, ballot, cx);
                 self.decided = self.decided.max(applied);
             }
-            Promise { ballot, accepted } => self.hears_promise(from, ballot, accepted, out),
-            Accepted { ballot, slots } => self.hears_votes(from, ballot, &slots, out),
+            Promise { ballot, accepted } => self.hears_promise(from, ballot, accepted, cx),
+            Accepted { ballot, slots } => self.hears_votes(from, ballot, &slots, cx),
             Refused { promised } => {
                 self.gives_way(promised);
                 if matches!(self.role, Role::Follower) {
-                    self.expects_a_leader(out);
+                    self.expects_a_leader(cx);
                 }
             }
-            Forward { commands } => self.takes(commands, out),
-            Chosen { slots } => self.learns(slots, out),
-            Lacks { from: first } => self.helps(from, first, out),
+            Forward { commands } => self.takes(commands, cx),
+            Chosen { slots } => self.learns(slots, cx),
+            Lacks { from: first } => self.helps(from, first, cx),
+            ElectionTimeout if matches!(self.role, Role::Leader(_)) => {}
+            ElectionTimeout => self.stands(cx),
+            Tick => {
+                cx.set_timer(Tick, self.heartbeat);
+                if let Role::Leader(Leadership { ballot, .. }) = self.role {
+                    cx.broadcast(Leads { ballot, applied: self.store.applied() });
+                }
+                self.resend_overdue(cx);
+            }
         }
     }
 
-    fn timer(&mut self, number: u64, out: &mut Outbox<Self>) {
-        if number == self.election && !matches!(self.role, Role::Leader(_)) {
-            self.stands(out);
-        }
-        if number != TICK {
-            return;
-        }
-        out.set_timer(self.heartbeat, TICK);
-        if let Role::Leader(Leadership { ballot, .. }) = self.role {
-            out.broadcast(Leads { ballot, applied: self.store.applied() });
-        }
-        self.resend_overdue(out);
-    }
-
-    fn restart(&mut self, out: &mut Outbox<Self>) {
+    fn on_restart(&mut self, cx: &mut Context<Self>) {
         (self.role, self.leader) = (Role::Follower, None);
         self.waiting.clear();
         (self.proposal_times, self.forwarding_times) = Default::default();
@@ -382,12 +374,12 @@ impl Replica for MultiPaxos {
             }
             _ => {}
         }
-        out.set_timer(self.heartbeat, TICK);
-        self.expects_a_leader(out);
+        cx.set_timer(Tick, self.heartbeat);
+        self.expects_a_leader(cx);
     }
 
-    fn properties(_: usize) -> Vec<Box<dyn Property<Self>>> {
-        vec![Box::<SlotAgreement>::default(), Box::<SlotValidity>::default()]
+    fn properties() -> Vec<Property<Self>> {
+        vec![SlotAgreement::property(), SlotValidity::property()]
     }
 
     /// Returns "leader 2.1" or "candidate 3.0" for a space-time diagram, and nothing for a

@@ -5,20 +5,20 @@ use super::super::flaw::PaxosFlaw;
 use super::super::multi_message::MultiPaxosMessage::{Accept, Chosen, Forward};
 use super::super::single::Ballot;
 use super::{MultiPaxos, Proposal, Role};
-use pillars_tools::cluster::Outbox;
+use pillars_tools::actor::Context;
 
 impl MultiPaxos {
     /// Forwards all waiting calls to a new leader.
-    pub(super) fn asks_again(&mut self, out: &mut Outbox<Self>) {
-        self.forgets_expired_calls(out);
+    pub(super) fn asks_again(&mut self, cx: &mut Context<Self>) {
+        self.forgets_expired_calls(cx);
         let numbers: Vec<usize> = self.waiting.keys().copied().collect();
-        self.asks(&numbers, out);
+        self.asks(&numbers, cx);
     }
 
     /// Forwards waiting calls to the leader, if one is known.
-    pub(super) fn asks(&mut self, numbers: &[usize], out: &mut Outbox<Self>) {
+    pub(super) fn asks(&mut self, numbers: &[usize], cx: &mut Context<Self>) {
         let Some(leader) = self.leader else { return };
-        let (node, unanswered) = (out.node(), self.unanswered(&self.forwarding_times, out.now()));
+        let (node, unanswered) = (cx.node(), self.unanswered(&self.forwarding_times, cx.now()));
         let mut commands = vec![];
         for &number in numbers {
             let Some(waiting) = self.waiting.get_mut(&number) else { continue };
@@ -26,12 +26,12 @@ impl MultiPaxos {
             commands.push(Command::Call { node, number, call: waiting.call });
         }
         if !commands.is_empty() {
-            self.tell(leader, Forward { commands }, out);
+            self.tell(leader, Forward { commands }, cx);
         }
     }
 
     /// Proposes the commands that are not in the log yet, if this node leads.
-    pub(super) fn takes(&mut self, commands: Vec<Command>, out: &mut Outbox<Self>) {
+    pub(super) fn takes(&mut self, commands: Vec<Command>, cx: &mut Context<Self>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let mut slots = vec![];
         for command in commands {
@@ -42,11 +42,11 @@ impl MultiPaxos {
                 leader.next += 1;
             }
         }
-        self.proposes(slots, out);
+        self.proposes(slots, cx);
     }
 
-    pub(super) fn proposes(&mut self, slots: Vec<(u64, Command)>, out: &mut Outbox<Self>) {
-        let unanswered = self.unanswered(&self.proposal_times, out.now());
+    pub(super) fn proposes(&mut self, slots: Vec<(u64, Command)>, cx: &mut Context<Self>) {
+        let unanswered = self.unanswered(&self.proposal_times, cx.now());
         let Role::Leader(leader) = &mut self.role else { return };
         for &(slot, command) in &slots {
             if let Command::Call { node, number, .. } = command {
@@ -56,7 +56,7 @@ impl MultiPaxos {
         }
         if !slots.is_empty() {
             let ballot = leader.ballot;
-            self.tell_all(Accept { ballot, slots }, out);
+            self.tell_all(Accept { ballot, slots }, cx);
         }
     }
 
@@ -66,9 +66,9 @@ impl MultiPaxos {
         from: usize,
         ballot: Ballot,
         slots: &[u64],
-        out: &mut Outbox<Self>,
+        cx: &mut Context<Self>,
     ) {
-        let (_, quorum) = self.quorum_sizes(out.nodes());
+        let (_, quorum) = self.quorum_sizes(cx.nodes());
         let Role::Leader(leader) = &mut self.role else { return };
         if leader.ballot != ballot {
             return;
@@ -81,38 +81,38 @@ impl MultiPaxos {
                 proposal.votes.push(from);
             }
             if proposal.votes.len() >= quorum {
-                self.proposal_times.record(proposal.unanswered, out.now(), self.heartbeat);
+                self.proposal_times.record(proposal.unanswered, cx.now(), self.heartbeat);
                 chosen.push((*slot, proposal.command));
                 leader.open.remove(slot);
             }
         }
         if !chosen.is_empty() {
-            self.tell_all(Chosen { slots: chosen }, out);
+            self.tell_all(Chosen { slots: chosen }, cx);
         }
     }
 
     /// Learns decisions, executes all commands that have become ready, and answers this node's clients.
-    pub(super) fn learns(&mut self, slots: Vec<(u64, Command)>, out: &mut Outbox<Self>) {
+    pub(super) fn learns(&mut self, slots: Vec<(u64, Command)>, cx: &mut Context<Self>) {
         for (slot, command) in slots {
             self.chosen.entry(slot).or_insert(command);
             self.decided = self.decided.max(slot + 1);
-            self.stops_forwarding(command, out);
+            self.stops_forwarding(command, cx);
         }
         while let Some(command) = self.chosen.get(&self.store.applied()) {
             let Some((node, number, reply)) = self.store.apply(command) else { continue };
-            if node == out.node()
+            if node == cx.node()
                 && let Some(waiting) = self.waiting.remove(&number)
             {
-                out.reply(waiting.request, reply);
+                cx.reply(waiting.request, reply);
             }
         }
     }
 
     /// Sends a replica all decisions from the first one that it is missing.
-    pub(super) fn helps(&self, to: usize, first: u64, out: &mut Outbox<Self>) {
+    pub(super) fn helps(&self, to: usize, first: u64, cx: &mut Context<Self>) {
         let slots: Vec<_> = self.chosen.range(first..).map(|(slot, it)| (*slot, *it)).collect();
         if !slots.is_empty() {
-            out.send(to, Chosen { slots });
+            cx.send(to, Chosen { slots });
         }
     }
 }

@@ -8,7 +8,7 @@ use super::super::command::Command;
 use super::super::multi_message::MultiPaxosMessage::{Accept, Forward, Lacks};
 use super::{Leadership, MultiPaxos, Role};
 use crate::retransmission::Retransmission;
-use pillars_tools::cluster::Outbox;
+use pillars_tools::actor::Context;
 use pillars_tools::encoded;
 use std::collections::VecDeque;
 
@@ -56,71 +56,71 @@ impl MultiPaxos {
 
     /// Stops repeating a forwarded call that has been decided. Its round trip is measured now and not when the call is
     /// executed, because that wait depends on earlier slots, whose decisions may have been lost.
-    pub(super) fn stops_forwarding(&mut self, command: Command, out: &Outbox<Self>) {
+    pub(super) fn stops_forwarding(&mut self, command: Command, cx: &mut Context<Self>) {
         if let Command::Call { node, number, .. } = command
-            && node == out.node()
+            && node == cx.node()
             && let Some(waiting) = self.waiting.get_mut(&number)
             && let Some(forwarded) = waiting.forwarded.take()
         {
-            self.forwarding_times.record(forwarded, out.now(), self.heartbeat);
+            self.forwarding_times.record(forwarded, cx.now(), self.heartbeat);
         }
     }
 
-    pub(super) fn forgets_expired_calls(&mut self, out: &Outbox<Self>) {
-        self.waiting.retain(|_, waiting| !out.has_expired(waiting.request));
+    pub(super) fn forgets_expired_calls(&mut self, cx: &Context<Self>) {
+        self.waiting.retain(|_, waiting| !cx.has_expired(waiting.request));
     }
 
     /// Counts a tick, and repeats what is overdue, because it may have been lost.
-    pub(super) fn resend_overdue(&mut self, out: &mut Outbox<Self>) {
-        self.forgets_expired_calls(out);
+    pub(super) fn resend_overdue(&mut self, cx: &mut Context<Self>) {
+        self.forgets_expired_calls(cx);
         if let Role::Leader(leadership) = &mut self.role {
-            leadership.resend_proposals(out);
+            leadership.resend_proposals(cx);
         } else if let Some(leader) = self.leader {
-            self.resend_calls(leader, out);
-            self.ask_for_decisions(leader, out);
+            self.resend_calls(leader, cx);
+            self.ask_for_decisions(leader, cx);
         }
     }
 
-    fn resend_calls(&mut self, leader: usize, out: &mut Outbox<Self>) {
+    fn resend_calls(&mut self, leader: usize, cx: &mut Context<Self>) {
         let mut commands = vec![];
         for (&number, waiting) in &mut self.waiting {
             if waiting.forwarded.as_mut().is_some_and(|it| it.retransmission.tick()) {
-                commands.push(Command::Call { node: out.node(), number, call: waiting.call });
+                commands.push(Command::Call { node: cx.node(), number, call: waiting.call });
             }
         }
         if !commands.is_empty() {
-            out.send(leader, Forward { commands });
+            cx.send(leader, Forward { commands });
         }
     }
 
     /// Asks for the decisions that this node is missing. They may only have been overtaken, so they get some time to arrive.
-    fn ask_for_decisions(&mut self, leader: usize, out: &mut Outbox<Self>) {
+    fn ask_for_decisions(&mut self, leader: usize, cx: &mut Context<Self>) {
         let applied = self.store.applied();
         if self.missing.is_none_or(|(decided, _)| applied >= decided) {
             let Unanswered { retransmission, .. } =
-                self.unanswered(&self.forwarding_times, out.now());
+                self.unanswered(&self.forwarding_times, cx.now());
             self.missing = (applied < self.decided).then_some((self.decided, retransmission));
         }
         if self.missing.as_mut().is_some_and(|(_, retransmission)| retransmission.tick()) {
-            out.send(leader, Lacks { from: applied });
+            cx.send(leader, Lacks { from: applied });
         }
     }
 }
 
 impl Leadership {
     /// Sends each replica the overdue proposals that it has not accepted.
-    fn resend_proposals(&mut self, out: &mut Outbox<MultiPaxos>) {
+    fn resend_proposals(&mut self, cx: &mut Context<MultiPaxos>) {
         let mut overdue = vec![];
         for (&slot, proposal) in &mut self.open {
             if proposal.unanswered.retransmission.tick() {
                 overdue.push((slot, &*proposal));
             }
         }
-        for to in 0..out.nodes() {
+        for to in 0..cx.nodes() {
             let unanswered = overdue.iter().filter(|(_, it)| !it.votes.contains(&to));
             let slots: Vec<_> = unanswered.map(|(slot, it)| (*slot, it.command)).collect();
             if !slots.is_empty() {
-                out.send(to, Accept { ballot: self.ballot, slots });
+                cx.send(to, Accept { ballot: self.ballot, slots });
             }
         }
     }

@@ -1,36 +1,31 @@
 //! Election safety: at most one leader is elected in a term (Ongaro 2014, figure 3.2 and section
 //! 3.4).
 
-use crate::raft::Raft;
-use pillars_tools::cluster::Property;
+use super::super::Raft;
+use super::PerNode;
+use pillars_tools::actor::{Property, States};
 use std::collections::BTreeMap;
 
 /// Election safety: at most one leader is elected in each term.
-#[derive(Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct ElectionSafety {
     leaders: BTreeMap<u64, usize>,
     /// For each node, the last term in which it was seen to lead.
-    seen: Vec<u64>,
+    seen: PerNode<u64>,
 }
 
 impl ElectionSafety {
-    /// Creates the property for a cluster of this many nodes.
-    pub fn new(nodes: usize) -> Self {
-        Self { leaders: BTreeMap::new(), seen: vec![0; nodes] }
-    }
-}
-
-impl Property<Raft> for ElectionSafety {
-    fn name(&self) -> &'static str {
-        "election safety (Ongaro 2014, fig. 3.2)"
+    /// The property, for `Actor::properties`.
+    pub fn property() -> Property<Raft> {
+        Property::new("election safety (Ongaro 2014, fig. 3.2)", Self::default(), Self::check)
     }
 
-    fn check(&mut self, node: usize, replicas: &[Raft]) -> Result<(), String> {
-        let term = replicas[node].term();
-        if !replicas[node].is_leader() || self.seen[node] == term {
+    fn check(&mut self, node: usize, replica: &Raft, _: &States) -> Result<(), String> {
+        let term = replica.term();
+        if !replica.is_leader() || self.seen.0[node] == term {
             return Ok(());
         }
-        self.seen[node] = term;
+        self.seen.0[node] = term;
         match *self.leaders.entry(term).or_insert(node) {
             leader if leader == node => Ok(()),
             leader => Err(format!("nodes {leader} and {node} were both elected in term {term}")),

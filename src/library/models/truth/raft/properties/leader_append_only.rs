@@ -1,38 +1,32 @@
 //! Leader append-only: a leader never overwrites or deletes entries of its log (Ongaro 2014, figure
 //! 3.2 and section 3.5).
 
-use crate::raft::{Entry, Raft};
-use pillars_tools::cluster::Property;
+use super::super::{Entry, Raft};
+use super::PerNode;
+use pillars_tools::actor::{Property, States};
 
 /// Leader append-only: a leader only appends entries to its log.
 ///
 /// Only the last entry is compared; log matching covers the ones before it.
-#[derive(Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct LeaderAppendOnly {
     /// For each node that leads, its term, the index of its last entry, and that entry.
-    last: Vec<Option<(u64, u64, Option<Entry>)>>,
+    last: PerNode<Option<(u64, u64, Option<Entry>)>>,
 }
 
 impl LeaderAppendOnly {
-    /// Creates the property for a cluster of this many nodes.
-    pub fn new(nodes: usize) -> Self {
-        Self { last: vec![None; nodes] }
-    }
-}
-
-impl Property<Raft> for LeaderAppendOnly {
-    fn name(&self) -> &'static str {
-        "leader append-only (Ongaro 2014, fig. 3.2)"
+    /// The property, for `Actor::properties`.
+    pub fn property() -> Property<Raft> {
+        Property::new("leader append-only (Ongaro 2014, fig. 3.2)", Self::default(), Self::check)
     }
 
-    fn check(&mut self, node: usize, replicas: &[Raft]) -> Result<(), String> {
-        let replica = &replicas[node];
+    fn check(&mut self, node: usize, replica: &Raft, _: &States) -> Result<(), String> {
         if !replica.is_leader() {
-            self.last[node] = None;
+            self.last.0[node] = None;
             return Ok(());
         }
         let (term, index) = (replica.term(), replica.last_index());
-        if let Some((led, last, entry)) = &self.last[node]
+        if let Some((led, last, entry)) = &self.last.0[node]
             && *led == term
         {
             if index < *last {
@@ -51,7 +45,7 @@ impl Property<Raft> for LeaderAppendOnly {
                 return Ok(());
             }
         }
-        self.last[node] = Some((term, index, replica.entry(index).copied()));
+        self.last.0[node] = Some((term, index, replica.entry(index).copied()));
         Ok(())
     }
 }

@@ -1,27 +1,23 @@
 //! Leader completeness: an entry that is committed in a term is in the logs of the leaders of all
 //! later terms (Ongaro 2014, figure 3.2 and section 3.6).
 
-use crate::raft::Raft;
-use pillars_tools::cluster::Property;
+use super::super::Raft;
+use super::PerNode;
+use pillars_tools::actor::{Property, States};
 
 /// Leader completeness: the log of a leader contains every entry that was committed in an earlier
 /// term.
 ///
 /// Only the last such entry is checked; log matching covers the ones before it.
-#[derive(Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct LeaderCompleteness {
     /// For each term in which entries were committed: that term, and the index and term of the last such entry.
     committed: Vec<(u64, u64, u64)>,
     /// For each node, the commit index that was last observed, and the last term in which the node was seen to lead.
-    seen: Vec<(u64, u64)>,
+    seen: PerNode<(u64, u64)>,
 }
 
 impl LeaderCompleteness {
-    /// Creates the property for a cluster of this many nodes.
-    pub fn new(nodes: usize) -> Self {
-        Self { committed: vec![], seen: vec![(0, 0); nodes] }
-    }
-
     /// The last entry that was committed before this term.
     fn before(&self, term: u64) -> Option<(u64, u64, u64)> {
         let count = self.committed.partition_point(|(in_term, ..)| *in_term < term);
@@ -44,15 +40,15 @@ impl LeaderCompleteness {
     }
 }
 
-impl Property<Raft> for LeaderCompleteness {
-    fn name(&self) -> &'static str {
-        "leader completeness (Ongaro 2014, fig. 3.2)"
+impl LeaderCompleteness {
+    /// The property, for `Actor::properties`.
+    pub fn property() -> Property<Raft> {
+        Property::new("leader completeness (Ongaro 2014, fig. 3.2)", Self::default(), Self::check)
     }
 
-    fn check(&mut self, node: usize, replicas: &[Raft]) -> Result<(), String> {
-        let replica = &replicas[node];
+    fn check(&mut self, node: usize, replica: &Raft, all: &States) -> Result<(), String> {
         let (term, commit) = (replica.term(), replica.committed());
-        let (seen, led) = self.seen[node];
+        let (seen, led) = self.seen.0[node];
         // Only a leader commits; the others learn of it.
         if replica.is_leader() && commit > seen {
             let at = self.committed.partition_point(|(in_term, ..)| *in_term < term);
@@ -61,14 +57,12 @@ impl Property<Raft> for LeaderCompleteness {
                 Some(last) if last.0 == term => *last = entry,
                 _ => self.committed.insert(at, entry),
             }
-            for (other, replica) in replicas.iter().enumerate() {
-                if replica.is_leader() && replica.term() > term {
-                    self.lacks(other, replica)?;
-                }
+            for other in all.of::<Raft>().filter(|it| it.is_leader() && it.term() > term) {
+                self.lacks(other.node, other)?;
             }
         }
         let leads = if replica.is_leader() { term } else { 0 };
-        self.seen[node] = (commit, leads);
+        self.seen.0[node] = (commit, leads);
         if leads != led && leads != 0 { self.lacks(node, replica) } else { Ok(()) }
     }
 }

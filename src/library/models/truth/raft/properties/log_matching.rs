@@ -1,39 +1,34 @@
 //! Log matching: two logs that have an entry with the same index and term are equal up to there
 //! (Ongaro 2014, figure 3.2 and section 3.5).
 
-use crate::raft::{Entry, Raft};
-use pillars_tools::cluster::Property;
+use super::super::{Entry, Raft};
+use super::PerNode;
+use pillars_tools::actor::{Property, States};
 
 /// Log matching: if two logs have an entry with the same index and term, they are equal up to that
 /// entry.
 ///
 /// It is enough to check that index and term determine the entry and the term of the entry before
 /// it.
-#[derive(Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct LogMatching {
     /// For each index and term, the entry, the term of the entry before it, and the node that had
     /// it first.
     known: Vec<Vec<(Entry, u64, usize)>>,
     /// For each node, the index up to which its log has been checked, and how often entries had
     /// been deleted by then.
-    seen: Vec<(u64, u64)>,
+    seen: PerNode<(u64, u64)>,
 }
 
 impl LogMatching {
-    /// Creates the property for a cluster of this many nodes.
-    pub fn new(nodes: usize) -> Self {
-        Self { known: vec![], seen: vec![(0, 0); nodes] }
-    }
-}
-
-impl Property<Raft> for LogMatching {
-    fn name(&self) -> &'static str {
-        "log matching (Ongaro 2014, fig. 3.2)"
+    /// The property, for `Actor::properties`.
+    pub fn property() -> Property<Raft> {
+        Property::new("log matching (Ongaro 2014, fig. 3.2)", Self::default(), Self::check)
     }
 
-    fn check(&mut self, node: usize, replicas: &[Raft]) -> Result<(), String> {
-        let log = &replicas[node].log;
-        let (seen, cuts) = self.seen[node];
+    fn check(&mut self, node: usize, replica: &Raft, _: &States) -> Result<(), String> {
+        let log = &replica.log;
+        let (seen, cuts) = self.seen.0[node];
         let (now, from) = log.cuts();
         let (last, _) = log.last();
         let same = match now.wrapping_sub(cuts) {
@@ -43,7 +38,7 @@ impl Property<Raft> for LogMatching {
             // checked.
             _ => 0,
         };
-        self.seen[node] = (last, now);
+        self.seen.0[node] = (last, now);
         for index in same.max(log.base().0) + 1..=last {
             let (Some(entry), Some(before)) = (log.entry(index), log.term(index - 1)) else {
                 continue;

@@ -13,16 +13,27 @@ pub use leader_completeness::LeaderCompleteness;
 pub use log_matching::LogMatching;
 pub use state_machine_safety::StateMachineSafety;
 
-use super::replica::Raft;
-use pillars_tools::cluster::Property;
+use super::members::Nodes;
+use super::node::Raft;
+use pillars_tools::actor::Property;
 
-/// Returns all five properties, for a cluster of this many nodes.
-pub fn all(nodes: usize) -> Vec<Box<dyn Property<Raft>>> {
+/// Returns all five properties.
+pub fn all() -> Vec<Property<Raft>> {
     vec![
-        Box::new(ElectionSafety::new(nodes)),
-        Box::new(LeaderAppendOnly::new(nodes)),
-        Box::new(LogMatching::new(nodes)),
-        Box::new(LeaderCompleteness::new(nodes)),
-        Box::new(StateMachineSafety::new(nodes)),
+        ElectionSafety::property(),
+        LeaderAppendOnly::property(),
+        LogMatching::property(),
+        LeaderCompleteness::property(),
+        StateMachineSafety::property(),
     ]
+}
+
+/// What a property remembers of each node.
+#[derive(Clone, Debug)]
+struct PerNode<T>([T; Nodes::MOST]);
+
+impl<T: Copy + Default> Default for PerNode<T> {
+    fn default() -> Self {
+        Self([T::default(); Nodes::MOST])
+    }
 }

@@ -1,36 +1,30 @@
 //! State-machine safety: if a node has executed an entry, no other node ever executes a different
 //! entry at the same index (Ongaro 2014, figure 3.2 and section 3.6.3).
 
-use crate::raft::{Entry, Raft};
-use pillars_tools::cluster::Property;
+use super::super::{Entry, Raft};
+use super::PerNode;
+use pillars_tools::actor::{Property, States};
 
 /// State-machine safety: all nodes execute the same commands in the same order.
-#[derive(Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct StateMachineSafety {
     /// For each index, the entry that was executed first and its node, or `None` if it is only
     /// known from a snapshot.
     applied: Vec<Option<(Entry, usize)>>,
     /// For each node, how many entries it has executed.
-    seen: Vec<u64>,
+    seen: PerNode<u64>,
 }
 
 impl StateMachineSafety {
-    /// Creates the property for a cluster of this many nodes.
-    pub fn new(nodes: usize) -> Self {
-        Self { applied: vec![], seen: vec![0; nodes] }
-    }
-}
-
-impl Property<Raft> for StateMachineSafety {
-    fn name(&self) -> &'static str {
-        "state machine safety (Ongaro 2014, fig. 3.2)"
+    /// The property, for `Actor::properties`.
+    pub fn property() -> Property<Raft> {
+        Property::new("state machine safety (Ongaro 2014, fig. 3.2)", Self::default(), Self::check)
     }
 
-    fn check(&mut self, node: usize, replicas: &[Raft]) -> Result<(), String> {
-        let replica = &replicas[node];
-        let (seen, now) = (self.seen[node], replica.applied());
+    fn check(&mut self, node: usize, replica: &Raft, _: &States) -> Result<(), String> {
+        let (seen, now) = (self.seen.0[node], replica.applied());
         // After a crash, the node executes its log again.
-        self.seen[node] = now;
+        self.seen.0[node] = now;
         for index in seen + 1..=now {
             let at = index as usize - 1;
             if at >= self.applied.len() {

@@ -1,7 +1,8 @@
-//! Safety properties, which must hold in every state of a run.
+//! A violated safety property, and the properties that every protocol must have.
 
 use pillars_core::interrupt::{IS_REPORTED, Interrupted};
 use pillars_core::watchdog::ENDLESS;
+use std::any::Any;
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
@@ -13,20 +14,6 @@ pub(crate) const PANICS: &str = "the program does not panic";
 pub(crate) const RETURNS: &str = "every handler returns";
 pub(crate) const FLOODS: &str = "the nodes do not flood the network";
 
-/// A safety property of a protocol, which is checked after each step of a replica. It may remember
-/// earlier states, so it can also express that something never changes.
-pub trait Property<R> {
-    /// The name of the property and its source: "election safety (Ongaro 2014, fig. 3.2)".
-    fn name(&self) -> &'static str;
-
-    /// Checks the state of all `replicas` after a step of the replica with the number `node`. The
-    /// error describes the contradiction, with nodes and numbers.
-    ///
-    /// # Errors
-    /// If the property does not hold.
-    fn check(&mut self, node: usize, replicas: &[R]) -> Result<(), String>;
-}
-
 /// A safety property that was violated in a run, with the time and the contradiction.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Broken {
@@ -36,7 +23,7 @@ pub struct Broken {
     pub what: String,
     /// The time of the violation, in milliseconds.
     pub at: f64,
-    /// The number of steps that all replicas had taken by then.
+    /// The number of steps that all nodes had taken by then.
     pub step: u64,
 }
 
@@ -57,16 +44,25 @@ pub(crate) fn caught<T>(handler: impl FnOnce() -> T) -> Result<T, (&'static str,
     IS_REPORTED.set(outer);
     result.map_err(|payload| {
         let place = PLACE.take().map(|place| format!(" (at {place})")).unwrap_or_default();
-        if payload.is::<Interrupted>() {
-            resume_unwind(payload);
-        }
-        let text = payload.downcast_ref::<String>().map(String::as_str);
-        let text = text.or(payload.downcast_ref::<&str>().copied()).unwrap_or("not a text");
-        let property = match text {
+        let text = text_of(payload);
+        let property = match text.as_str() {
             ENDLESS => RETURNS,
             _ if text.starts_with("a handler sends") => FLOODS,
             _ => PANICS,
         };
         (property, format!("{text}{place}"))
     })
+}
+
+/// Describes a panic outside the handlers. An interrupt by the user is not a failure, so it continues to unwind.
+pub(crate) fn panicked(payload: Box<dyn Any + Send>) -> String {
+    format!("it panicked: {}", text_of(payload))
+}
+
+fn text_of(payload: Box<dyn Any + Send>) -> String {
+    if payload.is::<Interrupted>() {
+        resume_unwind(payload);
+    }
+    let text = payload.downcast_ref::<String>().map(String::as_str);
+    text.or(payload.downcast_ref::<&str>().copied()).unwrap_or("not a text").to_owned()
 }

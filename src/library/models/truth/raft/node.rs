@@ -2,6 +2,7 @@
 //! timers.
 
 use super::clients::Open;
+use super::disk::Written;
 use super::log::{ClientCommand, CommandId, Entry, Log};
 use super::members::{Members, Nodes};
 use super::message::RaftMessage;
@@ -9,23 +10,22 @@ use super::properties;
 use super::replication::Peer;
 use super::settings::Settings;
 use super::store::{Snapshot, Store};
-use pillars_tools::cluster::{
-    LogEntry, Outbox, Property, Replica, Request, Setting, compiled_here,
-};
+use pillars_tools::actor::{Actor, Context, Property};
+use pillars_tools::cluster::{LogEntry, Request, Setting};
 use pillars_tools::consistency::{KeyValueCall, KeyValueSpec};
 use pillars_tools::encoded;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// A replica of a key-value store that is kept consistent by Raft (Ongaro and Ousterhout, 2014).
-/// Use it with a `Scenario`.
 ///
 /// A majority elects a leader for each term. The leader appends the clients' commands to its log,
 /// and an entry that a majority has stored is committed and executed.
 ///
 /// By default the election timeout is 150 to 300 ms, heartbeats are sent every 50 ms, reads go
 /// through the log, all nodes are members, and the log is never compacted. A leader that hears from
-/// no majority steps down.
+/// no majority steps down. The nodes have stable storage, unless you choose [`Raft::on_disk`]. They read a clock
+/// only for leases and for planned changes of the members.
 ///
 /// A node that is not the leader forwards its clients' commands. It repeats a command that has no
 /// response after one heartbeat, and then backs off: it waits for a quarter of the command's age, up to
@@ -46,7 +46,7 @@ use std::sync::Arc;
 pub struct Raft {
     pub(super) settings: Settings,
     pub(super) node: usize,
-    // On disk.
+    // What survives a crash.
     pub(super) term: u64,
     pub(super) vote: Option<usize>,
     pub(super) log: Log,
@@ -54,25 +54,25 @@ pub struct Raft {
     // In memory.
     pub(super) role: Role,
     pub(super) leader: Option<usize>,
-    /// The time at which the node last heard from a leader. All times here are on the node's own clock.
-    pub(super) heard: f64,
-    /// The election deadline, which each message from a leader postpones, and the time at which the election timer
-    /// fires next.
-    pub(super) deadline: f64,
-    pub(super) rings: f64,
+    pub(super) written: Written,
+    /// Whether the node has heard from a leader within the shortest election timeout, if its vote depends on that.
+    pub(super) hears_leader: bool,
     /// The nodes that have voted for it.
     pub(super) votes: Nodes,
     pub(super) commit: u64,
     pub(super) store: Store,
     // Only for a leader.
-    pub(super) elected: f64,
+    pub(super) round: u64,
+    /// For a lease: the latest rounds, each with the time at which it began on the node's clock.
+    pub(super) round_times: VecDeque<(u64, f64)>,
     pub(super) peers: Vec<Peer>,
     /// Commands that are in its log or wait to be read, and will be answered.
     pub(super) under_way: BTreeSet<CommandId>,
-    /// Reads that wait until the leader is sure that it still leads, with the times of their
-    /// arrival.
-    pub(super) reads: Vec<(f64, ClientCommand)>,
+    /// Reads that wait until the leader is sure that it still leads, each with the round that a
+    /// majority must answer first.
+    pub(super) reads: Vec<(u64, ClientCommand)>,
     // For this node's clients.
+    /// The session is named after the first request since the node's start.
     pub(super) session: u64,
     pub(super) serial: u64,
     pub(super) open: BTreeMap<u64, Open>,
@@ -91,16 +91,11 @@ pub(super) enum Role {
 
 encoded! {
     struct Raft {
-        settings, node, term, vote, log, snapshot, role, leader, heard, deadline, rings, votes,
-        commit, store, elected, peers, under_way, reads, session, serial, open, retries
+        settings, node, term, vote, log, snapshot, role, leader, written, hears_leader, votes,
+        commit, store, round, round_times, peers, under_way, reads, session, serial, open, retries
     }
 }
 encoded! { enum Role { Follower, PreCandidate, Candidate, Leader } }
-
-/// Names of timers. The name of a heartbeat timer is its term plus `HEARTBEATS`.
-const ELECTION: u64 = 0;
-const RETRY: u64 = 1;
-pub(super) const HEARTBEATS: u64 = 2;
 
 impl Raft {
     /// Creates the replica for a node, with the default settings.
@@ -114,13 +109,13 @@ impl Raft {
             snapshot: None,
             role: Role::Follower,
             leader: None,
-            heard: f64::NEG_INFINITY,
-            deadline: f64::INFINITY,
-            rings: f64::INFINITY,
+            written: Written::default(),
+            hears_leader: false,
             votes: Nodes::default(),
             commit: 0,
             store: Store::default(),
-            elected: f64::NEG_INFINITY,
+            round: 0,
+            round_times: VecDeque::new(),
             peers: vec![],
             under_way: BTreeSet::new(),
             reads: vec![],
@@ -168,14 +163,7 @@ impl Raft {
         self.log.members().1
     }
 
-    /// Initialises the memory after a start or a crash.
-    fn begin(&mut self, out: &mut Outbox<Self>) {
-        self.rings = f64::INFINITY;
-        self.session = out.random().bits();
-        self.reset_election_timeout(out);
-    }
-
-    /// Forgets everything that is not on disk.
+    /// Forgets everything that does not survive a crash, and rebuilds the store from the snapshot.
     fn forget(&mut self) {
         (self.role, self.leader) = (Role::Follower, None);
         self.store = self.snapshot.as_ref().map_or_else(Store::default, |it| it.store.clone());
@@ -209,91 +197,88 @@ impl Raft {
     }
 }
 
-impl Replica for Raft {
+impl Actor for Raft {
     type Object = KeyValueSpec;
     type Message = RaftMessage;
 
-    compiled_here!();
+    fn has_stable_storage(&self) -> bool {
+        !self.settings.has_disk
+    }
 
-    fn check(&self, setting: Setting) {
+    fn check_setting(&self, setting: Setting) {
         self.settings.check(setting);
     }
 
-    fn start(&mut self, out: &mut Outbox<Self>) {
-        self.node = out.node();
-        self.log = Log::new(self.settings.voters.unwrap_or(Nodes::below(out.nodes())));
-        self.begin(out);
-        if self.settings.first_leader == Some(self.node) {
-            self.become_candidate(out);
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        self.node = cx.node();
+        self.log = Log::new(self.settings.voters.unwrap_or(Nodes::below(cx.nodes())));
+        if self.recover(cx) {
+            return self.on_restart(cx);
         }
+        self.reset_election_timeout(cx);
+        if self.settings.first_leader == Some(self.node) {
+            self.become_candidate(cx);
+        }
+        self.flush(cx);
     }
 
-    fn restart(&mut self, out: &mut Outbox<Self>) {
+    fn on_restart(&mut self, cx: &mut Context<Self>) {
         self.forget();
         // The node may have promised a leader not to vote for others, and has forgotten when.
-        self.heard = out.now();
-        self.begin(out);
+        self.hear_leader(cx);
     }
 
-    fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Outbox<Self>) {
+    fn on_request(&mut self, request: Request, call: KeyValueCall, cx: &mut Context<Self>) {
         self.compact();
-        self.handle_client_request(request, call, out);
+        self.handle_client_request(request, call, cx);
+        self.flush(cx);
     }
 
-    fn message(&mut self, from: usize, message: RaftMessage, out: &mut Outbox<Self>) {
+    fn on_message(&mut self, from: usize, message: RaftMessage, cx: &mut Context<Self>) {
         use RaftMessage as M;
         self.compact();
         match message {
             M::RequestVote { term, last_index, last_term, is_pre } => {
-                self.handle_request_vote(from, term, (last_term, last_index), is_pre, out);
+                self.handle_request_vote(from, term, (last_term, last_index), is_pre, cx);
             }
             M::Vote { term, is_granted, is_pre } => {
-                self.handle_vote(from, term, is_granted, is_pre, out);
+                self.handle_vote(from, term, is_granted, is_pre, cx);
             }
-            M::Append { term, sent, previous_index, previous_term, entries, commit } => {
+            M::Append { term, round, previous_index, previous_term, entries, commit } => {
                 let previous = (previous_index, previous_term);
-                if self.accept_leader(from, term, sent, out) {
-                    self.handle_append_entries(from, sent, previous, &entries, commit, out);
+                if self.accept_leader(from, term, round, cx) {
+                    self.handle_append_entries(from, round, previous, &entries, commit, cx);
                 }
             }
-            M::InstallSnapshot { term, sent, snapshot } => {
-                if self.accept_leader(from, term, sent, out) {
-                    self.handle_install_snapshot(from, sent, snapshot, out);
+            M::InstallSnapshot { term, round, snapshot } => {
+                if self.accept_leader(from, term, round, cx) {
+                    self.handle_install_snapshot(from, round, snapshot, cx);
                 }
             }
-            M::Appended { term, sent, matched } => {
-                if self.is_leader_in(term, out) {
-                    self.handle_append_success(from, sent, matched, out);
+            M::Appended { term, round, matched } => {
+                if self.is_leader_in(term, cx) {
+                    self.handle_append_success(from, round, matched, cx);
                 }
             }
-            M::Conflict { term, sent, previous_index, other_term, index } => {
-                if self.is_leader_in(term, out) {
-                    self.handle_append_failure(
-                        from,
-                        sent,
-                        previous_index,
-                        (other_term, index),
-                        out,
-                    );
+            M::Conflict { term, round, previous_index, other_term, index } => {
+                if self.is_leader_in(term, cx) {
+                    let other = (other_term, index);
+                    self.handle_append_failure(from, round, previous_index, other, cx);
                 }
             }
-            M::Forward(commands) => self.handle_commands(from, commands, out),
-            M::Reply(replies) => self.handle_replies(replies, out),
+            M::Forward(commands) => self.handle_commands(from, commands, cx),
+            M::Reply(replies) => self.handle_replies(replies, cx),
+            M::ElectionTimeout => self.handle_election_timeout(cx),
+            M::Heartbeat => self.send_heartbeats(cx),
+            M::Silence => self.hears_leader = false,
+            M::Retry => self.retry_requests(cx),
+            M::Synced { term, index } => self.handle_synced(term, index, cx),
         }
+        self.flush(cx);
     }
 
-    fn timer(&mut self, name: u64, out: &mut Outbox<Self>) {
-        self.compact();
-        match name {
-            ELECTION => self.handle_election_timeout(out),
-            RETRY => self.retry_requests(out),
-            _ if self.is_leader() && name == HEARTBEATS + self.term => self.send_heartbeats(out),
-            _ => {}
-        }
-    }
-
-    fn properties(nodes: usize) -> Vec<Box<dyn Property<Self>>> {
-        properties::all(nodes)
+    fn properties() -> Vec<Property<Self>> {
+        properties::all()
     }
 
     fn label(&self) -> String {
@@ -317,22 +302,5 @@ impl Replica for Raft {
 
     fn compacted(&self) -> usize {
         self.log.base().0 as usize
-    }
-}
-
-impl Raft {
-    pub(super) fn set_election_timer(&mut self, out: &mut Outbox<Self>) {
-        // If a timer is already due before the deadline, that timer sets the next one when it fires.
-        if self.deadline < self.rings {
-            self.rings = self.deadline;
-            out.set_timer((self.deadline - out.now()).max(0.0), ELECTION);
-        }
-    }
-
-    pub(super) fn set_retry_timer(&mut self, out: &mut Outbox<Self>) {
-        if !self.retries {
-            self.retries = true;
-            out.set_timer(self.settings.heartbeat, RETRY);
-        }
     }
 }
