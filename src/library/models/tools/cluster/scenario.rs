@@ -2,13 +2,16 @@
 
 use super::audit::Indexes;
 use super::demand::{Demand, Policies, Supply};
-use super::faults::{Attack, Fault, Jump};
+use super::faults::{Attack, Fault, Jump, between};
 use super::pace::Pace;
 use super::setting::{Origin, Setting};
 use super::swarm::Swarm;
-use pillars_core::checks::{not_negative, positive, probability};
+use pillars_core::arrivals::Arrivals;
+use pillars_core::backoff::Backoff;
+use pillars_core::checks::{at_least, not_negative, positive, probability};
 use pillars_core::latency::Latency;
 use pillars_core::popularity::Popularity;
+use pillars_core::shedding::SheddingPolicy;
 use pillars_core::sim::Distribution;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -439,5 +442,453 @@ impl Scenario {
             self.nodes
         );
         node
+    }
+}
+
+/// The methods that set how long the messages of a scenario take.
+impl Scenario {
+    /// Sets how long a message takes from one node to another, in milliseconds (default:
+    /// exponential with mean 2 ms). A message can overtake an earlier one, unless a `System`
+    /// rules out `FaultKind::Reordering`.
+    ///
+    /// The latency is a `Distribution` or a `Latency::mixture`.
+    ///
+    /// A client reaches its node at once, so the latency has no effect on a cluster with a single node.
+    ///
+    /// ```
+    /// # use pillars_core::{latency::Latency, sim::Distribution};
+    /// # use pillars_tools::cluster::Scenario;
+    /// // One message in a hundred is slow.
+    /// let (fast, slow) = (Distribution::exponential(1.0), Distribution::exponential(50.0));
+    /// let tail = Scenario::nodes(3).latency(Latency::mixture(&[(0.99, fast), (0.01, slow)]));
+    /// ```
+    pub fn latency(self, latency: impl Into<Latency>) -> Self {
+        Self { latency: latency.into(), ..self }
+    }
+
+    /// Divides the nodes into regions. Messages between regions take the time `far`, in
+    /// milliseconds; within a region [`Scenario::latency`] applies.
+    ///
+    /// # Panics
+    /// If a node is named twice or left out, or if there is no such node.
+    #[track_caller]
+    pub fn regions(mut self, regions: &[&[usize]], far: Distribution) -> Self {
+        self.each_once("Scenario::regions", regions);
+        let region = |node| regions.iter().position(|region| region.contains(&node));
+        let of = (0..self.nodes).map(|node| region(node).unwrap_or_default() as u16).collect();
+        self.origin.replaces_regions = self.regions.is_some();
+        Self { regions: Some((of, far)), ..self }
+    }
+
+    /// Divides the nodes into regions that lie at different distances. `delays[a][b]` is the one-way delay
+    /// from region a to region b, in milliseconds. It is added to the [`Scenario::latency`] of each message.
+    ///
+    /// ```
+    /// # use pillars_tools::cluster::Scenario;
+    /// let delays = [[0.0, 35.0, 75.0], [35.0, 0.0, 100.0], [75.0, 100.0, 0.0]];
+    /// let spread = Scenario::nodes(5).region_delays(&[&[0, 1], &[2, 3], &[4]], &delays);
+    /// ```
+    ///
+    /// # Panics
+    /// Unless each node is in one region, and the table has a delay of at least 0 for each pair of regions.
+    #[track_caller]
+    pub fn region_delays(mut self, regions: &[&[usize]], delays: &[impl AsRef<[f64]>]) -> Self {
+        const PLACE: &str = "Scenario::region_delays";
+        self.each_once(PLACE, regions);
+        let count = regions.len();
+        assert!(
+            delays.len() == count && delays.iter().all(|row| row.as_ref().len() == count),
+            "{PLACE}: there are {count} regions, so the table needs {count} rows of {count} delays"
+        );
+
+        self.origin.replaces_delays = !self.delays.is_empty();
+        self.delays = vec![0.0; self.nodes * self.nodes];
+        for (senders, row) in regions.iter().zip(delays) {
+            for (receivers, delay) in regions.iter().zip(row.as_ref()) {
+                not_negative(PLACE, "delay", *delay);
+                for from in *senders {
+                    receivers.iter().for_each(|to| self.delays[from * self.nodes + to] = *delay);
+                }
+            }
+        }
+        self
+    }
+
+    /// Gives the link between two nodes a latency of its own, in milliseconds and in both directions,
+    /// whatever their regions. It is a `Distribution`, or a `Latency::mixture`.
+    ///
+    /// # Panics
+    /// Unless these are two different nodes.
+    #[track_caller]
+    pub fn link(mut self, a: usize, b: usize, latency: impl Into<Latency>) -> Self {
+        let (links, latency) = (self.both_ways("Scenario::link", a, b), latency.into());
+        self.links.extend(links.map(|link| (link, latency.clone())));
+        self
+    }
+
+    #[track_caller]
+    pub(super) fn both_ways(&self, place: &str, a: usize, b: usize) -> [(usize, usize); 2] {
+        assert!(
+            self.node(place, a) != self.node(place, b),
+            "{place}: a link joins two nodes, but both ends are node {a}"
+        );
+        [(a, b), (b, a)]
+    }
+}
+
+/// The methods that put a scenario under load, and give its nodes queues.
+impl Scenario {
+    /// Lets requests arrive whether or not earlier ones were answered: an open system, whose load can be
+    /// time-varying. Rates are per millisecond and for the whole cluster, so `Arrivals::poisson(0.5)` brings
+    /// 500 requests a second. Each comes from one of the [`Scenario::clients`], chosen at random. In the
+    /// history, client k has the processes whose numbers are k modulo the number of clients.
+    ///
+    /// A run may have 250,000 attempts, and panics beyond that.
+    ///
+    /// `Arrivals::schedule`, `Arrivals::modulated` and `Arrivals::trace` give rush hours, bursts and
+    /// recorded times, and `Load::arrivals` converts a `Load`.
+    ///
+    /// ```
+    /// # use pillars_core::{arrivals::Arrivals, sim::Distribution};
+    /// # use pillars_tools::cluster::Scenario;
+    /// // M/M/1 at a load of 0.8.
+    /// let busy = Scenario::nodes(1).arrivals(Arrivals::poisson(0.8)).service(Distribution::exponential(1.0));
+    /// ```
+    pub fn arrivals(mut self, arrivals: Arrivals) -> Self {
+        self.demand.arrivals = Some(arrivals);
+        self
+    }
+
+    /// Makes the load `factor` times the usual one, from a time in milliseconds to the next such change.
+    /// Clients without [`Scenario::arrivals`] think so many times as fast. A factor of 0 stops the requests.
+    ///
+    /// # Panics
+    /// If the time or the factor is negative.
+    #[track_caller]
+    pub fn load_from(mut self, time: f64, factor: f64) -> Self {
+        const PLACE: &str = "Scenario::load_from";
+        let factor = not_negative(PLACE, "factor", factor);
+        self.demand.tempo.set(not_negative(PLACE, "time", time), factor);
+        self
+    }
+
+    /// Lets clients retry a request that is refused or times out. Each *attempt* is an operation of its
+    /// own in the history, so a write may take effect twice. Availability and latency are those of whole
+    /// requests, from the first attempt to the end of the last. Retries end when the final reads begin.
+    pub fn retries(mut self, backoff: Backoff) -> Self {
+        self.demand.retries = Some(backoff);
+        self
+    }
+
+    /// Limits the [retries](Scenario::retries) of all clients together. Each new request adds
+    /// `per_request` retries to a common budget, and a client retries only if the budget holds a
+    /// whole retry. With 0.1, retries add at most 10 % to the load in the long run.
+    ///
+    /// The budget begins with ten retries. It saves up to ten, or what one request adds if that is
+    /// more. `RetryStorm::budget` follows the same rule.
+    ///
+    /// # Panics
+    /// If the number is negative or not finite.
+    #[track_caller]
+    pub fn retry_budget(mut self, per_request: f64) -> Self {
+        let what = "number of retries for each request";
+        self.demand.retry_budget = Some(not_negative("Scenario::retry_budget", what, per_request));
+        self
+    }
+
+    /// Sends each retry to a node that the request has not tried, chosen at random. After trying all, it
+    /// begins again. In the results, a request belongs to the node that it tried first.
+    pub fn failover(mut self) -> Self {
+        self.demand.fails_over = true;
+        self
+    }
+
+    /// Sets the time that a node needs for a client's request or another node's message, in milliseconds
+    /// (default: none). It serves them one at a time, first come, first served, and the handler runs when
+    /// the service ends, even if the client has given up. Timers and a node's messages to itself take no
+    /// time. A crash empties the queue.
+    ///
+    /// The time is a `Distribution` or a `Latency::mixture`.
+    pub fn service(mut self, time: impl Into<Latency>) -> Self {
+        self.supply.service = Some(time.into());
+        self
+    }
+
+    /// Gives some nodes a [service time](Scenario::service) of their own.
+    ///
+    /// # Panics
+    /// If there is no such node.
+    #[track_caller]
+    pub fn service_at(mut self, nodes: &[usize], time: impl Into<Latency>) -> Self {
+        let time = time.into();
+        for node in nodes {
+            self.supply.at_nodes.insert(self.node("Scenario::service_at", *node), time.clone());
+        }
+        self
+    }
+
+    /// Gives the clients' requests a [service time](Scenario::service) of their own, at every node.
+    /// Messages that have no service time pass the queue.
+    pub fn request_service(mut self, time: impl Into<Latency>) -> Self {
+        self.supply.of_requests = Some(time.into());
+        self
+    }
+
+    /// Bounds the queue of each node to so many requests and messages, including the one in service.
+    /// A full node refuses requests, and loses messages.
+    ///
+    /// # Panics
+    /// If the number is 0.
+    #[track_caller]
+    pub fn capacity(mut self, places: usize) -> Self {
+        self.supply.capacity = Some(at_least("Scenario::capacity", "places", places, 1));
+        self
+    }
+
+    /// Gives the queue of each node a load shedding policy, whose times are in milliseconds. A node
+    /// has a queue only if it has a [service time](Scenario::service).
+    ///
+    /// ```
+    /// # use pillars_core::{shedding::SheddingPolicy, sim::Distribution};
+    /// # use pillars_tools::cluster::Scenario;
+    /// // A node spends no time on anything that has waited for more than 20 ms.
+    /// let busy = Scenario::nodes(3).service(Distribution::exponential(1.0));
+    /// let protected = busy.shedding(SheddingPolicy::deadline(20.0));
+    /// ```
+    ///
+    /// The policy treats clients' requests and other nodes' messages alike, because most of the
+    /// backlog of a replicated store consists of messages. A request that is shed is refused, and a
+    /// message that is shed is lost, so the protocol must tolerate loss. Shedding takes no time. To
+    /// shed only requests, set [`Scenario::request_service`] in place of [`Scenario::service`].
+    ///
+    /// A request to a replicated store passes several queues, so choose a deadline well below the
+    /// clients' timeout. Serving the newest job first reorders messages, unless the `System` rules
+    /// out `FaultKind::Reordering`. In that case each sender's messages keep their order.
+    ///
+    /// The policy sees only the jobs for which [`Scenario::capacity`] has room. Jobs go on arriving
+    /// at a paused node, where they are judged as usual and grow older. A crash empties the queue
+    /// and resets the policy.
+    pub fn shedding(mut self, policy: SheddingPolicy) -> Self {
+        self.policies.common = Some(policy);
+        self
+    }
+
+    /// Gives some nodes a [shedding policy](Scenario::shedding) of their own.
+    ///
+    /// # Panics
+    /// If there is no such node.
+    #[track_caller]
+    pub fn shedding_at(mut self, nodes: &[usize], policy: SheddingPolicy) -> Self {
+        for node in nodes {
+            let node = self.node("Scenario::shedding_at", *node);
+            self.policies.at_nodes.insert(node, policy.clone());
+        }
+        self
+    }
+
+    pub(crate) fn can_flood(&self) -> bool {
+        self.demand.can_flood()
+    }
+}
+
+/// The methods that add faults to a scenario.
+impl Scenario {
+    /// Adds a network partition for a period in milliseconds: nodes in different groups cannot
+    /// exchange messages. Each node must be in exactly one group. For a node that reaches both
+    /// sides, use [`Scenario::bridge`].
+    ///
+    /// Clients still reach their own node during a partition.
+    ///
+    /// # Panics
+    /// If a node is named twice or left out, if there is no such node, or if the period is not
+    /// valid.
+    #[track_caller]
+    pub fn partition(self, groups: &[&[usize]], during: Range<f64>) -> Self {
+        const PLACE: &str = "Scenario::partition";
+        self.each_once(PLACE, groups);
+        let links = between(groups);
+        self.fault(PLACE, during, |during| Fault::Cut { links, during })
+    }
+
+    /// Adds a partial partition for a period in milliseconds: two groups can reach each other only
+    /// through the nodes that are in both.
+    ///
+    /// # Panics
+    /// If there is no such node, if no node is in both groups, or if the period is not valid.
+    #[track_caller]
+    pub fn bridge(self, groups: [&[usize]; 2], during: Range<f64>) -> Self {
+        const PLACE: &str = "Scenario::bridge";
+        for node in groups.into_iter().flatten() {
+            self.node(PLACE, *node);
+        }
+        let [a, b] = groups;
+        let only = |group: &[usize], other: &[usize]| -> Vec<usize> {
+            group.iter().copied().filter(|node| !other.contains(node)).collect()
+        };
+        let (left, right) = (only(a, b), only(b, a));
+        assert!(
+            left.len() < a.len(),
+            "{PLACE}: some node must be in both groups, but {a:?} and {b:?} have none in common"
+        );
+        let links = between(&[&left, &right]);
+        self.fault(PLACE, during, |during| Fault::Cut { links, during })
+    }
+
+    /// Adds a one-way, or asymmetric, partition for a period in milliseconds: messages from the nodes
+    /// `from` do not reach the nodes `to`, but messages in the other direction arrive.
+    ///
+    /// # Panics
+    /// If there is no such node, or if the period is not valid.
+    #[track_caller]
+    pub fn one_way(self, from: &[usize], to: &[usize], during: Range<f64>) -> Self {
+        const PLACE: &str = "Scenario::one_way";
+        let mut links = vec![];
+        for &from in from {
+            for &to in to {
+                links.push((self.node(PLACE, from), self.node(PLACE, to)));
+            }
+        }
+        links.retain(|(from, to)| from != to);
+        self.fault(PLACE, during, |during| Fault::Cut { links, during })
+    }
+
+    /// Cuts the link between two nodes, in both directions, for a period in milliseconds. Both nodes
+    /// still reach all the others, so this is the smallest partial partition.
+    ///
+    /// # Panics
+    /// If there is no such node, if both nodes are the same, or if the period is not valid.
+    #[track_caller]
+    pub fn cut_link(self, one: usize, other: usize, during: Range<f64>) -> Self {
+        const PLACE: &str = "Scenario::cut_link";
+        assert!(one != other, "{PLACE}: a link joins two different nodes, but both are node {one}");
+        let links = between(&[&[self.node(PLACE, one)], &[self.node(PLACE, other)]]);
+        self.fault(PLACE, during, |during| Fault::Cut { links, during })
+    }
+
+    /// Isolates a node from all other nodes for a period in milliseconds. Its clients still reach
+    /// it.
+    ///
+    /// # Panics
+    /// If there is no such node, or if the period is not valid.
+    #[track_caller]
+    pub fn isolate(self, node: usize, during: Range<f64>) -> Self {
+        const PLACE: &str = "Scenario::isolate";
+        let node = self.node(PLACE, node);
+        let others: Vec<usize> = (0..self.nodes).filter(|other| *other != node).collect();
+        let links = between(&[&[node], &others]);
+        self.fault(PLACE, during, |during| Fault::Cut { links, during })
+    }
+
+    /// Crashes a node for a period in milliseconds. While it is down, it refuses requests. When it
+    /// restarts, it has only the data on its disk, which for an actor is what it has synced.
+    ///
+    /// # Panics
+    /// If there is no such node, or if the period is not valid.
+    #[track_caller]
+    pub fn crash(self, node: usize, during: Range<f64>) -> Self {
+        let node = self.node("Scenario::crash", node);
+        let loses_disk = false;
+        self.fault("Scenario::crash", during, |during| Fault::Crash { node, during, loses_disk })
+    }
+
+    /// Crashes a node for a period in milliseconds. When it restarts, its disk is empty.
+    ///
+    /// # Panics
+    /// If there is no such node, or if the period is not valid.
+    #[track_caller]
+    pub fn crash_and_lose_disk(self, node: usize, during: Range<f64>) -> Self {
+        const PLACE: &str = "Scenario::crash_and_lose_disk";
+        let node = self.node(PLACE, node);
+        let loses_disk = true;
+        self.fault(PLACE, during, |during| Fault::Crash { node, during, loses_disk })
+    }
+
+    /// Pauses a node for a period in milliseconds, as a long garbage collection does. Its requests,
+    /// messages and timers wait until it continues.
+    ///
+    /// # Panics
+    /// If there is no such node, or if the period is not valid.
+    #[track_caller]
+    pub fn pause(self, node: usize, during: Range<f64>) -> Self {
+        let node = self.node("Scenario::pause", node);
+        self.fault("Scenario::pause", during, |during| Fault::Pause { node, during })
+    }
+
+    /// Makes a node's clock wrong: it starts `ahead` milliseconds ahead, and gains `drift`
+    /// milliseconds in each millisecond. A drift of 0.001 is 1 ms per second; a negative drift
+    /// makes the clock slow.
+    ///
+    /// # Panics
+    /// If there is no such node, or if the drift is not above -1.
+    #[track_caller]
+    pub fn clock(mut self, node: usize, ahead: f64, drift: f64) -> Self {
+        const PLACE: &str = "Scenario::clock";
+        let node = self.node(PLACE, node);
+        assert!(
+            ahead.is_finite() && drift > -1.0 && drift.is_finite(),
+            "{PLACE}: the clock must be ahead by a number, and its drift must be above -1, but \
+             they are {ahead} and {drift}"
+        );
+        self.clocks[node] = (ahead, drift);
+        self
+    }
+
+    /// Makes a node's wall clock jump by `by` milliseconds at the time `at`, as it does when a time
+    /// server corrects it. A negative jump goes backwards. The monotonic clock and timers are not affected.
+    ///
+    /// # Panics
+    /// If there is no such node, or if the jump or its time is not a number.
+    #[track_caller]
+    pub fn clock_jump(mut self, node: usize, by: f64, at: f64) -> Self {
+        const PLACE: &str = "Scenario::clock_jump";
+        let node = self.node(PLACE, node);
+        assert!(
+            by.is_finite() && at.is_finite() && at >= 0.0,
+            "{PLACE}: the jump must be a number and its time at least 0, in milliseconds, but they \
+             are {by} and {at}"
+        );
+        self.jumps.push(Jump { node, by, at });
+        self
+    }
+
+    /// Makes a node slow for a period in milliseconds: each [service](Scenario::service) and each sync
+    /// that begins in it takes `factor` times as long.
+    ///
+    /// # Panics
+    /// If there is no such node, if the factor is not positive, or if the period is not valid.
+    #[track_caller]
+    pub fn slow(self, node: usize, factor: f64, during: Range<f64>) -> Self {
+        const PLACE: &str = "Scenario::slow";
+        let (node, factor) = (self.node(PLACE, node), positive(PLACE, "factor", factor));
+        self.fault(PLACE, during, |during| Fault::Slow { node, factor, during })
+    }
+
+    /// Makes the link between two nodes slow for a period in milliseconds: each message that is sent
+    /// in it, in either direction, takes `factor` times as long.
+    ///
+    /// # Panics
+    /// Unless these are two different nodes, the factor is positive and the period is valid.
+    #[track_caller]
+    pub fn slow_link(self, a: usize, b: usize, factor: f64, during: Range<f64>) -> Self {
+        const PLACE: &str = "Scenario::slow_link";
+        let (links, factor) =
+            (self.both_ways(PLACE, a, b).into(), positive(PLACE, "factor", factor));
+        self.fault(PLACE, during, |during| Fault::Lag { links, factor, during })
+    }
+
+    #[track_caller]
+    fn fault(
+        mut self,
+        place: &str,
+        during: Range<f64>,
+        fault: impl FnOnce(Range<f64>) -> Fault,
+    ) -> Self {
+        assert!(
+            0.0 <= during.start && during.start < during.end && during.end.is_finite(),
+            "{place}: the period must begin at 0 or later and end after that, in milliseconds, but \
+             it is {during:?}"
+        );
+        self.faults.push(fault(during));
+        self
     }
 }

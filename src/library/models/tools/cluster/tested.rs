@@ -1,10 +1,12 @@
-//! The settings of a scenario that only the fuzzer and the judge of the labs use.
+//! The settings of a scenario that only the tools use: the fuzzer, the judge of the labs, the outage finder and live views.
 
 use super::audit::Indexes;
 use super::faults::{Attack, Fault};
 use super::pace::Pace;
 use super::scenario::Scenario;
 use super::swarm::Swarm;
+use pillars_core::arrivals::Arrivals;
+use pillars_core::backoff::Backoff;
 use pillars_core::sim::Rng;
 use std::ops::Range;
 
@@ -188,5 +190,141 @@ impl Scenario {
             (role, first) = (role + 1, first + self.roles[role]);
         }
         (role, first..first + self.roles[role])
+    }
+}
+
+/// The settings of a scenario from which the search for an outage derives its faults and its times.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Conditions {
+    /// How long a client waits for one attempt.
+    pub timeout: f64,
+    /// When clients retry, if they do.
+    pub retries: Option<Backoff>,
+    /// The arrivals, unless clients wait for their responses.
+    pub arrivals: Option<Arrivals>,
+    /// The most requests a millisecond. It is infinite if clients do not think.
+    pub rate: f64,
+    /// Whether some node has a service time.
+    pub has_service: bool,
+    /// Whether the scenario has a fault, or a clock that jumps.
+    pub has_faults: bool,
+    /// Whether the scenario uses `load_from`.
+    pub changes_load: bool,
+}
+
+/// What the search for an outage needs to know about a scenario, and how it changes one.
+impl Scenario {
+    #[doc(hidden)]
+    pub fn conditions(&self) -> Conditions {
+        let arrivals = self.demand.arrivals.clone();
+        Conditions {
+            timeout: self.timeout,
+            retries: self.demand.retries,
+            rate: arrivals.as_ref().map_or(self.clients as f64 / self.think, Arrivals::rate),
+            arrivals,
+            has_service: self.supply.takes_time(),
+            has_faults: !self.faults.is_empty() || !self.jumps.is_empty(),
+            changes_load: self.demand.tempo.last_change().is_some(),
+        }
+    }
+
+    /// Slows all links of these nodes. A link between two of them is slowed only once.
+    #[doc(hidden)]
+    pub fn slow_links_of(mut self, nodes: &[usize], factor: f64, during: Range<f64>) -> Self {
+        let all = (0..self.nodes).flat_map(|from| (0..self.nodes).map(move |to| (from, to)));
+        let links = all.filter(|(from, to)| nodes.contains(from) || nodes.contains(to)).collect();
+        self.faults.push(Fault::Lag { links, factor, during });
+        self
+    }
+
+    /// The same run up to the time `until`. After that it ends as soon as it can, because its final reads give up at once.
+    /// It may take this many steps, unless the reader has set another limit.
+    pub(crate) fn without_ending(mut self, steps: u64) -> Self {
+        if !self.origin.has_steps {
+            self = self.steps(steps);
+        }
+        Self { settling: 0.0, final_timeout: Some(0.0), ..self }
+    }
+
+    /// The true time at which a node's clock shows this time.
+    pub(crate) fn true_time(&self, node: usize, clock: f64) -> f64 {
+        let (ahead, drift) = self.clocks[node];
+        (clock - ahead) / (1.0 + drift)
+    }
+}
+
+/// What a live view does with a scenario.
+impl Scenario {
+    /// The number of nodes, and the time at which the clients stop.
+    #[doc(hidden)]
+    pub fn extent(&self) -> (usize, f64) {
+        (self.nodes, self.until)
+    }
+
+    /// Takes a frame at each multiple of this time.
+    #[doc(hidden)]
+    pub fn filmed(self, frame: f64) -> Self {
+        Self { frame: Some(frame), ..self }
+    }
+
+    /// Slows a node from this time on, or its links if it has no service time.
+    #[doc(hidden)]
+    pub fn slowed(mut self, node: usize, factor: f64, from: f64) -> Self {
+        let during = from..self.until;
+        if self.supply.service(node, true).is_some() {
+            return self.slow(node, factor, during);
+        }
+        let links = (0..self.nodes).flat_map(|other| [(node, other), (other, node)]).collect();
+        self.faults.push(Fault::Lag { links, factor, during });
+        self
+    }
+
+    /// Ends the present faults of these nodes and of their links.
+    #[doc(hidden)]
+    pub fn healed(mut self, nodes: &[usize], time: f64) -> Self {
+        let mut rests = vec![];
+        for fault in &mut self.faults {
+            if !fault.during().contains(&time) || !nodes.iter().any(|node| fault.touches(*node)) {
+                continue;
+            }
+            let mut rest = fault.clone();
+            (fault.during_mut().end, rest.during_mut().start) = (time, time);
+            if let Fault::Cut { links, .. } | Fault::Lag { links, .. } = &mut rest {
+                links.retain(|(from, to)| {
+                    from != to && !nodes.contains(from) && !nodes.contains(to)
+                });
+                if !links.is_empty() {
+                    rests.push(rest);
+                }
+            }
+        }
+        self.faults.extend(rests);
+        self.faults.retain(|fault| !fault.during().is_empty());
+        self
+    }
+
+    /// The first setting because of which two scenarios do not have the same requests and faults.
+    #[doc(hidden)]
+    pub fn difference(&self, other: &Self) -> Option<&'static str> {
+        let (ours, theirs) = (&self.demand, &other.demand);
+        let alike = [
+            ("`arrivals`", ours.arrivals.is_some() && ours.arrivals == theirs.arrivals),
+            ("`load_from`", ours.tempo == theirs.tempo),
+            ("number of nodes", self.nodes == other.nodes),
+            ("`clients`", self.clients == other.clients),
+            ("`reads`", self.reads == other.reads),
+            ("`keys`", self.keys == other.keys),
+            ("`skewed_keys`", self.popularity() == other.popularity()),
+            ("`until`", self.until == other.until),
+            ("`seed`", self.seed == other.seed),
+            ("faults", self.faults == other.faults),
+            (
+                "`loss` and `duplication`",
+                (self.loss, self.duplication) == (other.loss, other.duplication),
+            ),
+            ("clocks", self.clocks == other.clocks && self.jumps == other.jumps),
+        ];
+        alike.into_iter().find(|(_, is_alike)| !is_alike).map(|(setting, _)| setting)
     }
 }

@@ -1,14 +1,13 @@
 //! One run of a simulation: the nodes, the clients, and the simulated network that connects them.
 
 mod asking;
-mod auditing;
-mod disks;
 mod filming;
 mod final_reads;
 mod limits;
 mod settling;
 mod visitors;
 
+use super::audit::REPLACED;
 use super::auditor::Auditor;
 use super::brief::arrow_label;
 use super::broken::{Broken, FLOODS, caught};
@@ -480,5 +479,66 @@ impl Run<'_> {
             );
             self.floods(node, what, "");
         }
+    }
+}
+
+/// The record of how busy the nodes' disks are.
+impl Run<'_> {
+    /// Records whether a node's disk is syncing, and how many further syncs wait for it.
+    #[inline]
+    pub(super) fn record_disk(&mut self, node: usize, is_syncing: bool, waiting: usize) {
+        let scenario = self.scenario;
+        // Nobody looks at the disks in the many runs of the fuzzer and the judge.
+        if is_syncing && self.disks.is_empty() && !scenario.is_caught {
+            // Without load, a detailed record would take more memory than the rest of the run.
+            let empty = if scenario.can_flood() { Occupancy::until } else { Occupancy::coarse };
+            self.disks = vec![empty(scenario.until); scenario.nodes];
+        }
+        if let Some(disk) = self.disks.get_mut(node) {
+            disk.set(self.machine.now(), waiting, f64::from(is_syncing));
+        }
+    }
+}
+
+/// The audit of the nodes' logs during a run.
+impl Run<'_> {
+    /// Shows a node's log to the auditor, and through it to the adversary.
+    pub(super) fn audits(&mut self, node: usize) {
+        let (Some(auditor), now) = (&mut self.auditor, self.machine.now()) else { return };
+        if auditor.steps(node, self.turn.is_syncing, self.nodes, now)
+            && let Some(saboteur) = &mut self.machine.saboteur
+        {
+            if saboteur.plans_stale_election()
+                && auditor.of_role(saboteur.role).stale_node().is_some()
+            {
+                auditor.catch_up(self.nodes, now);
+            }
+            saboteur.on_log_change(auditor.of_role(saboteur.role), node, now);
+        }
+        self.notes_violation();
+    }
+
+    #[inline]
+    pub(super) fn notes_violation(&mut self) {
+        if let Some((node, what)) = self.auditor.as_mut().and_then(|it| it.found.take())
+            && self.replaced.is_none()
+            && self.broken.is_none()
+        {
+            let (at, step) = (self.machine.now(), self.steps);
+            self.marks(node, REPLACED);
+            self.replaced = Some(Broken { property: REPLACED, what, at, step });
+        }
+    }
+
+    /// Lets the auditor read the final logs, and returns the losses of entries that have lasted.
+    pub(super) fn ends_audit(&mut self) -> Vec<(f64, String)> {
+        // A handler that has been stopped may have left its node in any state.
+        let Some(auditor) = self.auditor.as_mut().filter(|_| self.broken.is_none()) else {
+            return vec![];
+        };
+        auditor.catch_up(self.nodes, self.machine.now());
+        let losses = auditor.lasting_losses(self.nodes);
+        self.notes_violation();
+        losses
     }
 }

@@ -1,7 +1,6 @@
 //! Multi-Paxos: a log of decisions under one leader (Lamport, 2001, section 3; Van Renesse and
 //! Altinbuken, 2015), which implements a key-value store.
 
-mod encoding;
 mod replication;
 mod retransmission;
 
@@ -19,6 +18,7 @@ use pillars_core::checks::positive;
 use pillars_tools::actor::{Actor, Context, Property};
 use pillars_tools::cluster::{Request, Setting};
 use pillars_tools::consistency::{KeyValueCall, KeyValueSpec};
+use pillars_tools::encoded;
 use retransmission::{RoundTrips, Unanswered};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -104,6 +104,17 @@ struct Proposal {
     votes: Vec<usize>,
     unanswered: Unanswered,
 }
+
+encoded! {
+    struct MultiPaxos {
+        flaw, quorums, heartbeat, timeout, promised, accepted, chosen, store, round, asked,
+        waiting, proposal_times, forwarding_times, decided, missing, role, leader
+    }
+}
+encoded! { struct WaitingCall { request, call, forwarded } }
+encoded! { enum Role { Follower, Candidate { ballot, promises, found }, Leader(Leadership) } }
+encoded! { struct Proposal { command, votes, unanswered } }
+encoded! { struct Leadership { ballot, next, open, known } }
 
 impl MultiPaxos {
     /// Creates the replica for a node, with majorities as quorums.
