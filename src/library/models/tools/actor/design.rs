@@ -5,7 +5,7 @@ use super::node::{Event, Make, Node};
 use super::object::Object;
 use super::policy::Policy;
 use super::program::Program;
-use super::property::Monitor;
+use super::property::{Breach, Monitor};
 use super::roles::Roles;
 use super::states::States;
 use super::value::Value;
@@ -27,9 +27,6 @@ pub(super) type StepCondition = Arc<dyn Fn(&dyn Any, &dyn Any) -> bool + Send + 
 
 /// The calls that a client may make in the request with a number.
 pub(super) type Menu = Arc<dyn Fn(usize) -> Vec<Value> + Send + Sync>;
-
-/// A promise that is broken, and the contradiction in words.
-pub(super) type Breach = (&'static str, String);
 
 /// A function of the nodes and of the clients' history.
 type Test<T = bool> = dyn Fn(&States, &Ledger) -> T + Send + Sync;

@@ -1,6 +1,7 @@
 //! How a run without time goes on for ever, and the promise of progress that it breaks by doing so.
 
-use super::design::{Breach, EVERY_CALL};
+use super::property::Breach;
+use super::design::{ EVERY_CALL};
 use super::step::{Action, Ending, Step};
 use super::world::{Call, World};
 use crate::cluster::KEPT;

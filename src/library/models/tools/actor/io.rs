@@ -55,7 +55,7 @@ impl Effect {
 }
 
 /// A timer that a step sets: its name, and its shortest and its longest delay.
-pub(super) type Setting = (u64, (f64, f64));
+pub(super) type TimerSetting = (u64, (f64, f64));
 
 #[derive(Clone, Debug)]
 pub(super) struct Timer {

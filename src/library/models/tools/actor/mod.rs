@@ -3,6 +3,7 @@
 //! and run in real processes.
 
 mod account;
+mod acting;
 mod crossing;
 mod design;
 mod disk;

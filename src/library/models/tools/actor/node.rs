@@ -2,7 +2,7 @@
 //! simulator, the model checker, a replay and a real process differ only in the events that they give it.
 
 use super::disk::{Change, Disk};
-use super::io::{Effect, Io, Output, Setting, Timer};
+use super::io::{Effect, Io, Output, TimerSetting, Timer};
 use super::program::{Cause, Program};
 use super::roles::Roles;
 use super::surroundings::Surroundings;
@@ -196,7 +196,7 @@ impl Node {
     }
 
     /// The timers that a step with these outputs has set, and has not cancelled.
-    pub(super) fn settings(&self, outputs: &[Output]) -> Vec<Setting> {
+    pub(super) fn settings(&self, outputs: &[Output]) -> Vec<TimerSetting> {
         let setting = |output: &Output| match output {
             Output::Timer(name, _) => Some((*name, self.timer(*name)?.delays)),
             _ => None,

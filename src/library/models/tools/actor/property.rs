@@ -1,7 +1,5 @@
 //! Safety properties that an actor declares itself, and that may remember the past.
 
-use super::design::Breach;
-use super::interface::Actor;
 use super::states::States;
 use std::any::{Any, TypeId};
 
@@ -60,6 +58,9 @@ impl<A: 'static> Property<A> {
     }
 }
 
+/// A promise that is broken, and the contradiction in words.
+pub(super) type Breach = (&'static str, String);
+
 /// A check together with its memory.
 trait Check<A>: Send + Sync {
     fn check(&mut self, node: usize, actor: &A, all: &States) -> Result<(), String>;
@@ -115,8 +116,7 @@ impl Clone for Monitor {
 impl Monitor {
     /// Adds the properties of a type of actor, unless another role has that type already.
     #[inline(never)]
-    pub fn add<A: Actor>(&mut self) {
-        let properties = A::properties();
+    pub fn add<A: Any>(&mut self, properties: Vec<Property<A>>) {
         let is_new = self.0.iter().all(|it| it.actor() != TypeId::of::<A>());
         if is_new && !properties.is_empty() {
             self.0.push(Box::new(properties));

@@ -1,7 +1,8 @@
 //! The adapter through which the simulator runs the nodes of a system.
 
+use super::property::Breach;
 use super::account::Account;
-use super::design::{Breach, Design};
+use super::design::{ Design};
 use super::interface::Service;
 use super::io::Output;
 use super::node::{Event, Node};

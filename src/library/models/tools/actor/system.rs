@@ -7,7 +7,7 @@ use super::ledger::Ledger;
 use super::node::{Make, Node};
 use super::object::{Typed, history};
 use super::policy::Policy;
-use super::program::program_of;
+use super::acting::program_of;
 use super::property::Monitor;
 use super::replay::Replay;
 use super::roles::NODE;
@@ -19,7 +19,7 @@ use crate::cluster::{Outcome, Protocol, Scenario, ScenarioResults, SpaceTime};
 use crate::consistency::History;
 use crate::encoding::Data;
 use crate::fuzz::{Consistency, FaultKind, Fuzzer, Liveness, mark_inventions};
-use crate::model_check::promises::{Premise, Promise, Promises};
+use crate::model_check::promises::{MOST, Premise, Promise, Promises};
 use pillars_core::checks::within;
 use pillars_core::sim::{Rng, Trials, replicate};
 use std::any::{Any, TypeId, type_name};
@@ -29,7 +29,7 @@ use std::sync::Arc;
 use std::{fmt, slice};
 
 /// The most nodes of a system, as of a `Scenario`.
-const MOST: usize = 1000;
+const MOST_NODES: usize = 1000;
 
 /// The nodes of a protocol, and what they guarantee. `O` is the object that they offer their clients.
 ///
@@ -189,7 +189,7 @@ impl<O: Service> System<O> {
         let design = Arc::make_mut(&mut self.design);
         let make: Make = Arc::new(move |node| program_of(actor(node)));
         add_role(design, name, nodes, make, &MessageType::of::<A::Message>());
-        design.monitor.add::<A>();
+        design.monitor.add(A::properties());
         self
     }
 
@@ -420,7 +420,7 @@ impl MessageType {
 fn add_role(design: &mut Design, name: &str, nodes: usize, make: Make, message: &MessageType) {
     const PLACE: &str = "System::role";
     let first = design.roles.nodes();
-    within(PLACE, "number of nodes", nodes, 1, MOST - first);
+    within(PLACE, "number of nodes", nodes, 1, MOST_NODES - first);
     assert!(
         !name.is_empty()
             && name == name.trim()

@@ -5,7 +5,7 @@
 //! the difference of each two (Dill, 1989). Equal zones allow the same futures, so a search can go through all of them.
 
 use super::design::Design;
-use super::io::{Setting, Timer};
+use super::io::{TimerSetting, Timer};
 use crate::fuzz::{DRIFT, FaultKind};
 
 /// The most nodes whose timers are ordered. A zone grows with the square of its timers.
@@ -116,7 +116,7 @@ impl Timetable {
     }
 
     /// Takes note of a step of a node that sets some timers, and after which it has the timers `left`.
-    pub fn steps(&mut self, node: usize, occasion: Occasion, set: &[Setting], left: &[Timer]) {
+    pub fn steps(&mut self, node: usize, occasion: Occasion, set: &[TimerSetting], left: &[Timer]) {
         let is_in_step = match occasion {
             Occasion::FirstStart => true,
             Occasion::Timer(name) => self.fire((node, name)),

@@ -1,6 +1,7 @@
 //! A run without time, in which somebody else chooses each step: a reader, a schedule or a checker.
 
-use super::design::{Breach, Design};
+use super::property::Breach;
+use super::design::{ Design};
 use super::drawing::Drawing;
 use super::io::{Effect, Output, Timer};
 use super::ledger::Ledger;

@@ -2,7 +2,7 @@
 //! sends messages to which, and when clients send requests and get replies.
 
 use super::faults::{Attack, Fault, between};
-use super::scenario::Scenario;
+use super::faults::Target;
 use super::swarm::shuffled;
 use pillars_core::sim::Rng;
 use pillars_core::sorting::SharedSort as _;
@@ -40,11 +40,11 @@ pub(super) struct Adversary {
 }
 
 impl Adversary {
-    pub fn new(attack: Attack, scenario: &Scenario, mut random: Rng) -> Self {
-        let nodes = scenario.nodes;
+    pub fn new(attack: Attack, target: &Target, mut random: Rng) -> Self {
+        let nodes = target.nodes;
         let mut parts = shuffled(nodes, &mut random);
         // Sort the nodes by the speed of their clocks, the slowest first.
-        parts.order_by(|a, b| scenario.clocks[*a].1.total_cmp(&scenario.clocks[*b].1));
+        parts.order_by(|a, b| target.drifts[*a].total_cmp(&target.drifts[*b]));
         Self {
             attack: if nodes < 3 { Attack::Chase } else { attack },
             random,

@@ -1,6 +1,6 @@
 //! The events in the calendar of a run, and their order at one instant.
 
-use super::nodes::SYNC;
+use super::turn::{SYNC};
 use pillars_core::sim::time::Precedence;
 
 #[derive(Clone, Copy, Debug)]

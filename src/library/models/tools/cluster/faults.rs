@@ -177,3 +177,32 @@ pub(crate) enum Attack {
     /// The leader crashes permanently just as nodes with fast clocks and empty logs start.
     Latecomers,
 }
+
+/// What an adversary knows of the scenario that it attacks. Times are in the units of the scenario's pace.
+#[derive(Debug)]
+pub(super) struct Target {
+    pub nodes: usize,
+    pub clients: usize,
+    /// The number of nodes in each role.
+    pub roles: Vec<usize>,
+    /// The nodes that it leaves alone.
+    pub spared: Vec<usize>,
+    /// The drift of each node's clock.
+    pub drifts: Vec<f64>,
+    pub restarts: bool,
+    pub until: f64,
+    /// The mean time of a sync.
+    pub sync: f64,
+    pub seed: u64,
+}
+
+impl Target {
+    /// The role of a node, and all nodes of that role.
+    pub fn role_of(&self, node: usize) -> (usize, Range<usize>) {
+        let (mut role, mut first) = (0, 0);
+        while node >= first + self.roles[role] {
+            (role, first) = (role + 1, first + self.roles[role]);
+        }
+        (role, first..first + self.roles[role])
+    }
+}

@@ -5,7 +5,8 @@ use super::adversary::Adversary;
 use super::event::Event;
 use super::faults::Fault;
 use super::inbox::{Inbox, Job};
-use super::nodes::{Nodes, SYNC};
+use super::nodes::{Nodes};
+use super::turn::{SYNC};
 use super::recorder::Recorder;
 use super::saboteur::Saboteur;
 use super::scenario::Scenario;
@@ -71,7 +72,7 @@ impl<'a> Machine<'a> {
         }
         let random = || Rng::new(seed, run, "adversary");
         let attack = scenario.attack;
-        let adversary = attack.map(|it| Box::new(Adversary::new(it, scenario, random())));
+        let adversary = attack.map(|it| Box::new(Adversary::new(it, &scenario.target(), random())));
         if adversary.is_some() {
             calendar.schedule(0.0, Event::Looks);
         }
@@ -98,7 +99,7 @@ impl<'a> Machine<'a> {
             luck: Rng::new(seed, run, "network"),
             disk: DrawnLatency::new(&scenario.disk, Rng::new(seed, run, "disk")),
             adversary,
-            saboteur: scenario.swarm.as_ref().map(|it| Box::new(Saboteur::new(scenario, it, run))),
+            saboteur: scenario.swarm.as_ref().map(|it| Box::new(Saboteur::new(scenario.target(), it, run))),
             made: vec![],
             delivered: 0,
             sent: 0,

@@ -54,6 +54,7 @@ mod striking;
 mod swarm;
 mod tested;
 mod tracer;
+mod turn;
 mod unpacking;
 mod unused;
 mod visibility;
@@ -96,7 +97,8 @@ pub(crate) use kept::{KEPT, retention};
 pub(crate) use kinds::{Kinds, Menu, is_read, kind_of, varied};
 pub(crate) use logs::Logs;
 pub(crate) use messages::{Messages, variant_of};
-pub(crate) use nodes::{Input, Nodes, SYNC, Turn};
+pub(crate) use nodes::{Nodes};
+pub(crate) use turn::{Input, SYNC, Turn};
 pub(crate) use pace::{Pace, Timers};
 pub(crate) use protocol::Protocol;
 #[doc(hidden)]

@@ -1,6 +1,7 @@
 //! Records a simulated run for its moving picture.
 
-use super::nodes::{Input, Nodes, SYNC};
+use super::nodes::{Nodes};
+use super::turn::{Input, SYNC};
 use super::recording::{Cause, Countdown, Moment, NodeView, Recording, Sent};
 use crate::consistency::{End, Operation};
 use std::collections::BTreeMap;

@@ -4,8 +4,8 @@
 
 use super::archive::{Archive, Envelope};
 use super::audit::Audit;
-use super::nodes::{Input, SYNC};
-use super::scenario::Scenario;
+use super::turn::{Input, SYNC};
+use super::faults::Target;
 use super::scenes::{Cue, Plot, Scene};
 use super::swarm::{Swarm, log_uniform};
 use pillars_core::sim::Rng;
@@ -55,7 +55,7 @@ pub(super) struct NodeStep {
 
 #[derive(Debug)]
 pub(super) struct Saboteur<'a> {
-    scenario: &'a Scenario,
+    target: Target,
     swarm: &'a Swarm,
     /// The time at which the faults end.
     until: f64,
@@ -97,22 +97,21 @@ pub(super) struct Saboteur<'a> {
 }
 
 impl<'a> Saboteur<'a> {
-    pub fn new(scenario: &'a Scenario, swarm: &'a Swarm, run: u64) -> Self {
-        let mut random = Rng::new(scenario.seed, run, "saboteur");
+    pub fn new(target: Target, swarm: &'a Swarm, run: u64) -> Self {
+        let mut random = Rng::new(target.seed, run, "saboteur");
         let exposed: Vec<usize> =
-            (0..scenario.nodes).filter(|node| !scenario.spared.contains(node)).collect();
-        let (role, group) = scenario.role_of(exposed[random.below(exposed.len())]);
-        let mut plot = Plot::new(scenario.nodes, group, Rng::new(scenario.seed, run, "plot"));
-        let drift = |node: &usize| scenario.clocks[*node].1;
+            (0..target.nodes).filter(|node| !target.spared.contains(node)).collect();
+        let (role, group) = target.role_of(exposed[random.below(exposed.len())]);
+        let mut plot = Plot::new(target.nodes, group, Rng::new(target.seed, run, "plot"));
+        let drift = |node: &usize| target.drifts[*node];
         let slowest = plot.group.clone().min_by(|a, b| drift(a).total_cmp(&drift(b)));
         plot.slowest = slowest.filter(|node| drift(node) < 0.0);
         if swarm.has_outcast && plot.group.len() >= 4 {
             plot.outcast = Some(plot.group.start + random.below(plot.group.len()));
         }
         Self {
-            scenario,
             swarm,
-            until: scenario.until / scenario.pace.unit,
+            until: target.until,
             random,
             role,
             scene: plot.calm(0.0),
@@ -127,16 +126,17 @@ impl<'a> Saboteur<'a> {
             votes: vec![],
             input: Input::Start,
             held: vec![],
-            archive: Archive::new(scenario.nodes),
-            kinds: vec![vec![]; scenario.nodes],
+            archive: Archive::new(target.nodes),
+            kinds: vec![vec![]; target.nodes],
             receivers: vec![],
             has_news: false,
             stale_elections: swarm.stale_elections,
             early_writes: 0,
-            asked: vec![0; scenario.nodes],
+            asked: vec![0; target.nodes],
             dead: vec![],
             is_over: false,
             orders: vec![],
+            target,
         }
     }
 
@@ -150,7 +150,7 @@ impl<'a> Saboteur<'a> {
     }
 
     fn is_open(&self, from: usize, to: usize) -> bool {
-        self.scene.open[from * self.scenario.nodes + to]
+        self.scene.open[from * self.target.nodes + to]
     }
 
     fn carries(&self, envelope: &Envelope) -> bool {
@@ -283,8 +283,7 @@ impl<'a> Saboteur<'a> {
             self.ends_at = now;
         }
         if node_step.begins_sync && self.strikes(swarm.sync_crashes) {
-            let Scenario { disk, pace, .. } = self.scenario;
-            let after = disk.mean() * pace.network / pace.unit * swarm.disk * self.random.uniform();
+            let after = self.target.sync * swarm.disk * self.random.uniform();
             self.order_crash(node, after, now);
         }
         if node_step.has_answered {
@@ -391,7 +390,7 @@ impl<'a> Saboteur<'a> {
             leads if leads > 0 && self.chance(probability) => {
                 self.scene.leads[self.random.below(leads)]
             }
-            _ => self.random.below(self.scenario.nodes),
+            _ => self.random.below(self.target.nodes),
         }
     }
 
@@ -428,12 +427,12 @@ impl<'a> Saboteur<'a> {
             if self.scene.is_hasty {
                 // The voters restart, and may forget what they have promised to the leader.
                 for node in self.plot.group.clone().filter(|node| Some(*node) != leader) {
-                    if !self.scene.leads.contains(&node) && self.scenario.restarts {
+                    if !self.scene.leads.contains(&node) && self.target.restarts {
                         self.orders.push(Order::Crash { node, after: 0.0, lasts: 0.5 });
                     }
                 }
             } else {
-                let node = self.random.below(self.scenario.nodes);
+                let node = self.random.below(self.target.nodes);
                 self.order_crash(node, 0.0, now);
             }
         }
@@ -441,7 +440,7 @@ impl<'a> Saboteur<'a> {
 
     /// Makes the clients of a node send a request in turn, or any client if the node has none.
     fn order_request(&mut self, node: usize, reads: Option<bool>, after: f64) {
-        let (clients, first) = (self.scenario.clients, self.scenario.roles[0]);
+        let (clients, first) = (self.target.clients, self.target.roles[0]);
         self.asked[node] += 1;
         let client = match node < first.min(clients) {
             true => node + first * (self.asked[node] % (clients - node).div_ceil(first)),
@@ -461,8 +460,8 @@ impl<'a> Saboteur<'a> {
         if left <= 0.0 {
             return;
         }
-        if !self.scenario.restarts {
-            let (_, role) = self.scenario.role_of(node);
+        if !self.target.restarts {
+            let (_, role) = self.target.role_of(node);
             let dead = self.dead.iter().filter(|it| role.contains(it)).count();
             if !self.dead.contains(&node) && (2 * (dead + 1) < role.len() || self.chance(0.05)) {
                 self.dead.push(node);
@@ -475,7 +474,7 @@ impl<'a> Saboteur<'a> {
             false => 0.0,
         };
         let longest = if self.chance(0.75) { 5.0 } else { self.swarm.tempo };
-        for other in 0..self.scenario.nodes {
+        for other in 0..self.target.nodes {
             if other == node || self.chance(share) {
                 let lasts = log_uniform(1.0, longest, &mut self.random).min(left);
                 self.orders.push(Order::Crash { node: other, after, lasts });

@@ -3,7 +3,7 @@
 use super::event::Event;
 use super::inbox::{Job, Queued};
 use super::machine::Machine;
-use super::nodes::Nodes;
+use super::nodes::{Nodes};
 use super::script::Happens;
 
 impl Machine<'_> {

@@ -1,7 +1,7 @@
 //! The settings of a scenario that only the tools use: the fuzzer, the judge of the labs, the outage finder and live views.
 
 use super::audit::Indexes;
-use super::faults::{Attack, Fault};
+use super::faults::{Attack, Target, Fault};
 use super::pace::Pace;
 use super::scenario::Scenario;
 use super::swarm::Swarm;
@@ -183,13 +183,18 @@ impl Scenario {
         Rng::new(self.seed, 0, name)
     }
 
-    /// The role of a node, and all nodes of that role.
-    pub(super) fn role_of(&self, node: usize) -> (usize, Range<usize>) {
-        let (mut role, mut first) = (0, 0);
-        while node >= first + self.roles[role] {
-            (role, first) = (role + 1, first + self.roles[role]);
+    pub(super) fn target(&self) -> Target {
+        Target {
+            nodes: self.nodes,
+            clients: self.clients,
+            roles: self.roles.clone(),
+            spared: (0..self.nodes).filter(|node| self.spared.contains(node)).collect(),
+            drifts: self.clocks.iter().map(|(_, drift)| *drift).collect(),
+            restarts: self.restarts,
+            until: self.until / self.pace.unit,
+            sync: self.disk.mean() * self.pace.network / self.pace.unit,
+            seed: self.seed,
         }
-        (role, first..first + self.roles[role])
     }
 }
 

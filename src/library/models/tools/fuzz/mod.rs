@@ -28,5 +28,5 @@ pub(crate) use report::{Lack, Shown};
 pub(crate) use shrink::shortened;
 pub(crate) use simulated::mark_inventions;
 pub(crate) use successes::{Fate, Successes, quoted};
-pub(crate) use trial::DRIFT;
-pub(crate) use violations::{ANSWERED, AVAILABLE, PARTIAL, RECOVERS};
+pub(crate) use promises::DRIFT;
+pub(crate) use promises::{ANSWERED, AVAILABLE, PARTIAL, RECOVERS};

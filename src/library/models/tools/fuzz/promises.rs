@@ -8,6 +8,16 @@ use crate::consistency::{ConsistencyChecker, History, ReadValidity};
 use pillars_core::checks::within;
 use pillars_core::sim::Distribution;
 
+/// The names of the liveness properties that concern clients.
+pub(crate) const ANSWERED: &str = "all requests are answered while nothing is wrong";
+pub(crate) const AVAILABLE: &str = "requests are answered while a minority of the nodes is down";
+pub(crate) const RECOVERS: &str = "requests are answered again once the faults are over";
+pub(crate) const PARTIAL: &str = "there is progress during a partial partition";
+
+/// The maximum drift of a clock: 0.2 lets a clock run 20 % fast or slow.
+pub(crate) const DRIFT: f64 = 0.2;
+
+
 /// The checker for the many histories of a search, which gives up sooner than usual.
 pub(super) const CHECKER: ConsistencyChecker = ConsistencyChecker::new().limit(100_000);
 

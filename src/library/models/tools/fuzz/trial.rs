@@ -1,5 +1,6 @@
 //! The kinds of fault with which a node is tested, and their scenarios. Times are in the units of a run's pace.
 
+use super::promises::DRIFT;
 use super::nemesis::Nemesis;
 use super::probe::Abilities;
 use super::promises::Fuzzer;
@@ -278,9 +279,6 @@ impl Trial {
         }
     }
 }
-
-/// The maximum drift of a clock: 0.2 lets a clock run 20 % fast or slow.
-pub(crate) const DRIFT: f64 = 0.2;
 
 /// A think time so long that clients send requests only when the adversary makes them.
 const RARELY: f64 = 1e9;

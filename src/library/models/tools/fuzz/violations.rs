@@ -1,20 +1,11 @@
 //! The promises by which the fuzzer judges a single run.
 
+use super::promises::{ANSWERED, AVAILABLE, PARTIAL, RECOVERS, CHECKER, Consistency, Fuzzer, Liveness};
 use super::explain::{Inconsistency, Undecided};
-use super::promises::{CHECKER, Consistency, Fuzzer, Liveness};
 use super::trial::Trial;
-use crate::cluster::{
-    Asked, Broken, Debt, FLOODS, FaultKind, KEPT, Kinds, Outcome, REPLACED, RETURNS, Scenario,
-    Workload, is_read, kind_of, retention,
-};
+use crate::cluster::{Asked, Broken, Debt, FLOODS, FaultKind, KEPT, Kinds, Outcome, REPLACED, RETURNS, Scenario, Workload, is_read, kind_of, retention};
 use crate::consistency::{Operation, Retention};
 use pillars_core::sorting::SharedSort as _;
-
-pub(crate) const ANSWERED: &str = "all requests are answered while nothing is wrong";
-pub(crate) const AVAILABLE: &str = "requests are answered while a minority of the nodes is down";
-pub(crate) const RECOVERS: &str = "requests are answered again once the faults are over";
-
-pub(crate) const PARTIAL: &str = "there is progress during a partial partition";
 
 /// A property that a run violates.
 pub(super) struct Violation {

@@ -3,7 +3,7 @@
 
 use super::super::design::Design;
 use super::super::disk::{Change, Disk};
-use super::super::io::{Effect, Output, Setting, Timer};
+use super::super::io::{Effect, Output, TimerSetting, Timer};
 use super::super::node::{Event, Node};
 use super::super::step::{Action, Given, Step};
 use super::super::surroundings::Surroundings;
@@ -44,7 +44,7 @@ pub(super) struct Reaction {
     pub answers: Vec<(Request, Option<Value>)>,
     /// The stimuli of the timers that it sets, and their delays in the same order.
     pub timers: Vec<u32>,
-    pub settings: Vec<Setting>,
+    pub settings: Vec<TimerSetting>,
     pub crashes: u32,
     /// Whether taking it violates a guarantee.
     pub fails: bool,
