@@ -12,9 +12,10 @@
 //! | module | contents |
 //! |---|---|
 //! | [`tools`] | what all pillars use: random numbers and statistics, the cluster simulator, history checkers, the fuzzer, the model checker |
+//! | [`stores`] | replicated stores, written as actors: ABD, Dynamo, Paxos, PBFT, Raft, CRDTs |
 //! | [`work`] | queues, Markov chains, load balancers, networks, fan-out, MapReduce, retries, data locality |
-//! | [`state`] | quorums, staleness, data placement, caches, replication protocols, CRDTs |
-//! | [`truth`] | Raft, Paxos, Byzantine agreement, clocks, transactions |
+//! | [`state`] | quorums, staleness, data placement, caches, Merkle trees |
+//! | [`truth`] | agreement, Byzantine faults, clocks, transactions |
 //! | [`control`] | autoscalers, circuit breakers, rate limiters, load shedding, failure detectors, gossip, operations |
 //! | [`intelligence`] | anomaly detection, bandits, adaptive limits, redundancy, self-healing |
 //! | [`request`] | the path of a request through all five pillars |
@@ -40,7 +41,7 @@
 pub mod instances;
 pub mod request;
 
-pub use pillars_tools::{data, encoded, labs};
+pub use pillars_protocol::{data, encoded, judge as labs};
 
 pub mod tools {
     //! The tools that all five pillars use. No tool knows a pillar.
@@ -62,13 +63,19 @@ pub mod tools {
     //! | [`interrupt`], [`progress`] | interrupting a long computation, and reporting its progress |
 
     pub use pillars_core::{columns, doubt, interrupt, number, process, progress, sim, theory};
-    pub use pillars_tools::{actor, cluster, consistency, fuzz, isolation, model_check, verdict};
+    pub use pillars_protocol::tools::{actor, cluster, consistency, fuzz, isolation, model_check, verdict};
 
     pub mod data {
         //! The binary encoding of nodes, messages and records.
 
-        pub use pillars_tools::encoding::Data;
+        pub use pillars_protocol::encoding::Data;
     }
+}
+
+pub mod stores {
+    //! Replicated stores, written as actors: ABD, Dynamo, Paxos, PBFT, Raft and several CRDTs.
+
+    pub use pillars_stores::*;
 }
 
 pub mod work {
@@ -89,6 +96,7 @@ pub mod truth {
     //! control, and time. The fuzzer and the model checker that test these protocols are in
     //! [`crate::tools`].
 
+    pub use pillars_stores::{paxos, raft};
     pub use pillars_truth::*;
 }
 

@@ -1,7 +1,6 @@
-//! The pillar State: placement, quorums and replication.
+//! The pillar State: placement, quorums and staleness.
 //! Cells know this crate as `pillars::state`.
 
 pub mod placement;
-pub mod protocols;
 pub mod quorum;
 pub mod staleness;

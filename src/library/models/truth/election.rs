@@ -1,9 +1,9 @@
 //! Leader election as an object that clients can call.
 
 use pillars_core::sim::Rng;
-use pillars_tools::cluster::{Workload, measured_here};
-use pillars_tools::consistency::{History, Specification, judged_here};
-use pillars_tools::encoded;
+use pillars_protocol::tools::cluster::{Workload, measured_here};
+use pillars_protocol::tools::consistency::{History, Specification, judged_here};
+use pillars_protocol::encoded;
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
 
@@ -13,7 +13,7 @@ use std::fmt::{self, Display};
 /// Use it as the `Object` of a `Replica` that elects leaders.
 ///
 /// ```
-/// # use pillars_tools::consistency::Specification;
+/// # use pillars_protocol::tools::consistency::Specification;
 /// # use pillars_truth::election::*;
 /// let (ask, first) = (ElectionCall::WhoLeads, Leader { node: 0, term: 1 });
 /// let state = ElectionSpec.step(&ElectionSpec.initial(), &ask, Some(&first)).unwrap();

@@ -5,8 +5,5 @@ pub mod agreement;
 pub mod byzantine;
 pub mod commit;
 pub mod election;
-pub mod paxos;
-pub mod raft;
-mod retransmission;
 pub mod time;
 pub mod transactions;

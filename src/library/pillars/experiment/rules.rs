@@ -2,7 +2,7 @@
 
 use super::rules_check::{RulesCheck, Told};
 use pillars_core::numbering::{Numbering, hash_of};
-use pillars_models::tools::model_check::promises::{MOST, Premise, Promise};
+use pillars_models::tools::model_check::liveness::{MOST, Premise, Promise};
 use pillars_models::tools::model_check::rule_search::{
     Demands, StateSpace, Transition, When, explore,
 };

@@ -2,7 +2,7 @@
 
 use super::configuration::Configuration;
 use super::voting::Voting;
-use pillars_tools::cluster::{Arrow, LocalEvent, SpaceTime};
+use pillars_protocol::tools::cluster::{Arrow, LocalEvent, SpaceTime};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// How many rounds ahead of the fastest process decisions are searched for.

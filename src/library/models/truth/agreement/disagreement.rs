@@ -3,7 +3,7 @@
 use super::bivalence::Run;
 use super::configuration::{Configuration, Message};
 use super::voting::Voting;
-use pillars_tools::cluster::{LocalEvent, SpaceTime};
+use pillars_protocol::tools::cluster::{LocalEvent, SpaceTime};
 use std::collections::{BTreeSet, VecDeque};
 
 /// The most configurations that are explored.

@@ -2,7 +2,7 @@
 //! Paxos decides whether it has prepared. As in the paper's specification, the messages form a set
 //! that only grows, and any node can lead a higher ballot.
 
-use pillars_tools::model_check::{Condition, Model, explored_here};
+use pillars_protocol::tools::model_check::{Condition, Model, explored_here};
 
 /// The most pairs of a resource manager and an acceptor.
 const PAIRS: usize = 12;
@@ -31,7 +31,7 @@ pub fn is_consistent(rms: &[Rm]) -> bool {
 /// coordinator is replicated, so that no single crash blocks it.
 ///
 /// ```
-/// # use pillars_tools::model_check::ModelChecker;
+/// # use pillars_protocol::tools::model_check::ModelChecker;
 /// # use pillars_truth::commit::PaxosCommitSpec;
 /// // 1 resource manager, 3 acceptors, 2 ballots.
 /// let spec = PaxosCommitSpec::new(1, 3, 2);

@@ -1,7 +1,7 @@
 //! Executions: the events of processes that exchange messages (Lamport, 1978).
 
 use super::clocks::LogicalClock;
-use pillars_tools::cluster::{Arrow, LocalEvent, SpaceTime};
+use pillars_protocol::tools::cluster::{Arrow, LocalEvent, SpaceTime};
 use std::fmt::Display;
 
 /// An execution of processes that exchange messages, recorded event by event in the order of time.

@@ -4,7 +4,7 @@
 use super::execution::Execution;
 use pillars_core::sim::Estimate;
 use pillars_core::sorting::SharedSort as _;
-use pillars_tools::cluster::{Arrow, LocalEvent, SpaceTime};
+use pillars_protocol::tools::cluster::{Arrow, LocalEvent, SpaceTime};
 
 /// How the processes decide when to record their states for a global snapshot.
 ///

@@ -1,6 +1,6 @@
 //! The interface between the store and a method of concurrency control.
 
-use pillars_tools::isolation::Version;
+use pillars_protocol::tools::isolation::Version;
 
 /// A version of an object with its value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 //! locking.
 
 use super::engine::{Engine, Held, Outcome};
-use pillars_tools::isolation::IsolationLevel;
-use pillars_tools::isolation::Version;
+use pillars_protocol::tools::isolation::IsolationLevel;
+use pillars_protocol::tools::isolation::Version;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Debug)]

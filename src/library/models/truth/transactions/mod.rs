@@ -1,5 +1,5 @@
 //! Concurrency control: a simulated store that runs transactions at an isolation level, with locks
-//! or with snapshots. [`pillars_tools::isolation`] checks the histories that it produces.
+//! or with snapshots. [`pillars_protocol::tools::isolation`] checks the histories that it produces.
 
 mod engine;
 mod locks;

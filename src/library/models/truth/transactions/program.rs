@@ -3,7 +3,7 @@
 /// The steps of one transaction, for `Store::run`. The commit after the last step is implied.
 ///
 /// ```
-/// # use pillars_tools::isolation::*;
+/// # use pillars_protocol::tools::isolation::*;
 /// # use pillars_truth::transactions::*;
 /// let transfer = Program::new().read("x").add("x", -10).read("y").add("y", 10);
 /// let run = Store::new(IsolationLevel::Snapshot).holds("x", 100).run(&[transfer], 1);
@@ -98,7 +98,7 @@ impl Program {
     /// If `doctor` is not one of `doctors`, or a name does not consist of letters.
     ///
     /// ```
-    /// # use pillars_tools::isolation::*;
+    /// # use pillars_protocol::tools::isolation::*;
     /// # use pillars_truth::transactions::*;
     /// let doctors = ["alice", "bob"];
     /// let programs = doctors.map(|doctor| Program::goes_home(doctor, &doctors));

@@ -1,7 +1,7 @@
 //! A store that keeps versions: a transaction reads from the snapshot at its beginning.
 
 use super::engine::{Engine, Held, Outcome};
-use pillars_tools::isolation::Version;
+use pillars_protocol::tools::isolation::Version;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Debug)]

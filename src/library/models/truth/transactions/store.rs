@@ -6,8 +6,8 @@ use super::locks::Locks;
 use super::program::{Program, Step, name};
 use super::snapshots::Snapshots;
 use pillars_core::sim::Rng;
-use pillars_tools::isolation::IsolationLevel;
-use pillars_tools::isolation::{Event, Transactions};
+use pillars_protocol::tools::isolation::IsolationLevel;
+use pillars_protocol::tools::isolation::{Event, Transactions};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A simulated database of named integers that runs transactions concurrently at an isolation
@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Objects that are not set by [`Store::holds`] hold 0 at first.
 ///
 /// ```
-/// # use pillars_tools::isolation::*;
+/// # use pillars_protocol::tools::isolation::*;
 /// # use pillars_truth::transactions::*;
 /// // Two withdrawals of 10 at the same time.
 /// let withdraw = Program::new().read("x").add("x", -10);
@@ -34,7 +34,7 @@ pub struct Store {
 /// The result of [`Store::run`]: the history, the final values and the aborted transactions.
 ///
 /// ```
-/// # use pillars_tools::isolation::*;
+/// # use pillars_protocol::tools::isolation::*;
 /// # use pillars_truth::transactions::*;
 /// let deposit = Program::new().read("x").add("x", 5);
 /// let run = Store::new(IsolationLevel::TwoPhaseLocking).run(&[deposit], 1);

@@ -4,8 +4,8 @@ use super::program::{Program, Step};
 use super::store::{Execution, Store};
 use pillars_core::checks::{probability, several};
 use pillars_core::sim::{Estimate, Rng, Seed, Trials, replicate};
-use pillars_tools::isolation::Anomaly;
-use pillars_tools::isolation::IsolationLevel;
+use pillars_protocol::tools::isolation::Anomaly;
+use pillars_protocol::tools::isolation::IsolationLevel;
 use std::collections::BTreeMap;
 
 /// A workload of random transactions, which measures how often each anomaly occurs at an isolation
@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 ///
 /// ```
 /// # use pillars_core::sim::Trials;
-/// # use pillars_tools::isolation::*;
+/// # use pillars_protocol::tools::isolation::*;
 /// # use pillars_truth::transactions::*;
 /// // 8 transactions of 4 steps on 3 objects.
 /// let workload = TransactionWorkload::new(8, 4, 3);

@@ -1,0 +1,14 @@
+//! What is recorded of a run for its diagram and its animation.
+
+mod brief;
+mod recorder;
+mod redrawn;
+mod spacetime;
+mod tracer;
+
+pub use spacetime::{SpaceTime, Arrow, During, LocalEvent};
+pub(crate) use recorder::{Recorder, name_requests};
+pub(crate) use brief::{arrow_label, brief};
+pub(crate) use tracer::Tracer;
+
+

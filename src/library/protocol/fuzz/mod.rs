@@ -1,0 +1,25 @@
+//! The fuzzer. It runs a protocol on the simulated cluster under random faults, then takes random walks, and shrinks
+//! each run that fails.
+
+mod campaign;
+mod crossing;
+mod diagram;
+mod fuzzed;
+mod nemesis;
+mod probe;
+mod report;
+mod shrink;
+mod simulated;
+mod thinned;
+mod trial;
+mod violations;
+
+pub use fuzzed::Fuzzed;
+pub use campaign::{ReplicaCheck, Tried};
+pub use nemesis::Nemesis;
+pub use report::Mistake;
+pub use trial::Trial;
+pub(crate) use simulated::mark_inventions;
+pub(crate) use shrink::shortened;
+
+

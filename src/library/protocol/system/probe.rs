@@ -1,0 +1,133 @@
+//! One run of a system for the search for an outage. It is not checked for linearizability, it sees the replies that
+//! come too late for their clients, and it survives the limits of the simulator.
+
+use crate::actor::{Service, Output, Event, Node, Monitor, Surroundings};
+use crate::simulate::{Observer, simulate};
+use super::System;
+use crate::cluster::{Calls, FLOODS, FaultKind, Plan, Scenario, caught};
+use pillars_core::number::grouped;
+use pillars_core::traffic::{MOST_ATTEMPTS, Traffic};
+use std::panic::resume_unwind;
+use std::sync::Arc;
+
+/// The attempts after which a run under load is given up. The simulator's own limit would print the message of a panic.
+const ATTEMPTS: usize = MOST_ATTEMPTS - 10_000;
+
+/// What was observed in a run.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Probe {
+    /// The requests and the queues. It is empty if the run has stopped early.
+    pub traffic: Traffic,
+    /// The number of each attempt that got a reply, and the time of that reply, even if its client had given up.
+    pub replies: Vec<(usize, f64)>,
+    /// The steps of each node.
+    pub steps: Vec<u64>,
+    /// The longest delay of a timer, or 0.
+    pub longest_timer: f64,
+    /// The time of the last step.
+    pub reached: f64,
+    /// Why the run has stopped early, if it has.
+    pub stop: Option<Stop>,
+}
+
+/// Why a run has stopped before its end.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Stop {
+    /// The property that the run breaks, or `None` if the run has reached a limit of the simulator.
+    pub property: Option<&'static str>,
+    /// What has happened, in words.
+    pub what: String,
+}
+
+impl Stop {
+    fn of(property: &'static str, what: String) -> Self {
+        // The simulator's limits panic with a text that names the scenario.
+        let is_limit = property == FLOODS || what.contains("Scenario: ");
+        Self { property: (!is_limit).then_some(property), what }
+    }
+}
+
+struct Prober<'a> {
+    scenario: &'a Scenario,
+    probe: Probe,
+}
+
+impl Observer for Prober<'_> {
+    fn before(&mut self, _: usize, _: &Node, event: &Event) {
+        let is_too_many =
+            matches!(event, Event::Request(request, _) if request.number() > ATTEMPTS);
+        if is_too_many && self.scenario.can_flood() {
+            let what = format!("Scenario: a run may have {} attempts", grouped(MOST_ATTEMPTS));
+            resume_unwind(Box::new(what));
+        }
+    }
+
+    fn after(&mut self, number: usize, _: &Node, around: &Surroundings, outputs: &[Output]) {
+        let probe = &mut self.probe;
+        probe.steps[number] += 1;
+        probe.reached = self.scenario.true_time(number, around.now);
+        for output in outputs {
+            match output {
+                Output::Reply(request, _) => probe.replies.push((request.number(), probe.reached)),
+                Output::Timer(_, delay) => probe.longest_timer = probe.longest_timer.max(*delay),
+                _ => {}
+            }
+        }
+    }
+}
+
+impl<O> System<O> {
+    /// Whether the system's assumptions allow a kind of fault.
+    #[doc(hidden)]
+    pub fn allows(&self, kind: FaultKind) -> bool {
+        self.design.fuzzer.allows(kind)
+    }
+
+    /// The most nodes that are down at once, if the system assumes a limit.
+    #[doc(hidden)]
+    pub fn most_down(&self) -> Option<usize> {
+        self.design.fuzzer.most_down
+    }
+}
+
+impl<O: Service> System<O> {
+    /// The system that the search runs. The search does not judge correctness, so it spares the actors' own properties.
+    #[doc(hidden)]
+    pub fn for_probing(&self) -> Self {
+        let mut system = self.clone();
+        Arc::make_mut(&mut system.design).monitor = Monitor::default();
+        system
+    }
+
+    /// Carries out run 0 of a scenario that has the system's number of nodes, in at most so many steps.
+    #[doc(hidden)]
+    #[inline(never)]
+    pub fn probe(&self, scenario: &Scenario, steps: u64) -> Probe {
+        let design = &self.design;
+        let scenario =
+            scenario.clone().roles(design.roles.sizes()).listing(self.lists_calls).packing();
+        let scenario = scenario.ordered(design.fuzzer.is_ordered()).without_ending(steps).caught();
+        if scenario.troubled().is_none() {
+            scenario.check_use::<O>();
+        }
+
+        let probe = Probe { steps: vec![0; design.roles.nodes()], ..Probe::default() };
+        let mut prober = Prober { scenario: &scenario, probe };
+        let outcome = caught(|| {
+            let plan = Plan::run(&scenario, 0, false);
+            let mut calls = Calls::<O>::new().listed(self.simulation().menu);
+            simulate(design, plan, &mut calls, None, Some(&mut prober)).with(calls).0
+        });
+
+        let stop = match outcome {
+            Err((property, what)) => Stop::of(property, what),
+            Ok(mut outcome) => match outcome.broken.take() {
+                Some(broken) => Stop::of(broken.property, broken.what),
+                None => return Probe { traffic: outcome.traffic(), ..prober.probe },
+            },
+        };
+        Probe { stop: Some(stop), ..prober.probe }
+    }
+}
