@@ -13,7 +13,7 @@
 mod two_phase;
 
 use pillars::prelude::{
-    Abd, Dynamo, LastWriterWins, Model, ModelChecker, PnCounter, Raft, Replica, Scenario,
+    Abd, Actor, System, Trials, Dynamo, LastWriterWins, Model, ModelChecker, PnCounter, Raft, Scenario,
 };
 use pillars::tools::sim::Distribution;
 use std::process::Command;
@@ -38,12 +38,12 @@ fn main() {
     searches(peer.as_deref());
 }
 
-fn messages<R: Replica>(name: &str, replica: impl Fn(usize) -> R + Copy) {
+fn messages<A: Actor>(name: &str, store: fn(usize) -> A) {
     let scenario =
         Scenario::nodes(5).clients(50).think(1.0).keys(50).until(3_000.0).settling(100.0);
     let run = |seed: u64| {
         let begin = Instant::now();
-        let outcome = scenario.run(replica, seed);
+        let outcome = System::of(5, store).outcome(&scenario, seed);
         (outcome.messages.1 as f64, begin.elapsed().as_secs_f64())
     };
     let mut runs: Vec<(f64, f64)> = (0..RUNS as u64).map(run).collect();
@@ -52,11 +52,11 @@ fn messages<R: Replica>(name: &str, replica: impl Fn(usize) -> R + Copy) {
     println!("{name:<34} {count:>12} {:>14.0}", count / seconds);
 }
 
-fn survey<R: Replica>(name: &str, replica: impl Fn(usize) -> R + Copy + Sync) {
+fn survey<A: Actor>(name: &str, store: fn(usize) -> A) {
     let cut = Scenario::nodes(5).keys(2).partition(&[&[0, 1], &[2, 3, 4]], 300.0..700.0);
     let run = |seed: u64| {
         let begin = Instant::now();
-        let survey = cut.clone().seed(seed).survey(replica, 200);
+        let survey = System::of(5, store).simulate(&cut, Trials::runs(200).seed(seed));
         let operations: usize = survey.runs().iter().map(|run| run.history.len()).sum();
         (operations, begin.elapsed().as_secs_f64())
     };
@@ -152,7 +152,7 @@ fn raft(peer: Option<&str>) {
 
 fn minutes(who: &str, what: &str, scenario: &Scenario) -> Speed {
     Speed::of(who, what, |seed| {
-        let outcome = scenario.run(Raft::new, seed);
+        let outcome = System::of(scenario.setting().nodes, Raft::new).outcome(&scenario, seed);
         assert!(outcome.broken.is_none());
         let operations = outcome.history.operations().iter();
         (outcome.steps, operations.filter(|it| it.reply().is_some()).count())

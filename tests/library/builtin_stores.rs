@@ -1,7 +1,6 @@
 //! The library's stores run by the same calls as a reader's actors.
 
 use pillars::prelude::*;
-use pillars::tools::actor::{DataReplica, Service};
 use pillars::tools::data::Data;
 use pillars::tools::doubt::{Cause, with_doubts};
 
@@ -18,20 +17,23 @@ fn rough() -> Scenario {
         .isolate(1, 600.0..800.0)
 }
 
-/// Checks that a system has the runs of `survey`, and that the states of its nodes can be encoded.
+/// Checks that nothing but the seed decides the runs of a store, and that the states of its nodes can be encoded.
 #[track_caller]
-fn runs_as_in_a_survey<O: Service, R>(store: fn(usize) -> R)
-where
-    R: Actor<Object = O> + DataReplica<Object = O>,
-{
+fn depends_only_on_its_seed<R: Actor>(store: fn(usize) -> R) {
     let (system, scenario) = (System::of(4, store), rough().seed(SEED));
-    let story = |run: &Outcome<O>| format!("{:?}", (&run.history, run.messages, &run.broken));
-    let (new, old) =
-        (system.simulate(&rough(), Trials::runs(3).seed(SEED)), scenario.survey(store, 3));
-    assert!(new.share("answered").mean > 0.2);
-    assert!(new.runs().iter().map(story).eq(old.runs().iter().map(story)));
-    assert_eq!(story(&system.outcome(&scenario, 2)), story(&new.runs()[2]));
-    assert_eq!(story(&system.trace(&scenario, 2).0), story(&new.runs()[2]));
+    let story = |run: &Outcome<_>| format!("{:?}", (&run.history, run.messages, run.steps, &run.broken));
+    let simulated = |it: &System<_>| it.simulate(&rough(), Trials::runs(3).seed(SEED));
+    let plain = simulated(&system);
+    assert!(plain.share("answered").mean > 0.2);
+    for other in [
+        simulated(&System::new().role("replica", 4, store)),
+        simulated(&system.clone().invariant("true", |_| true)),
+        scenario.survey(store, 3),
+    ] {
+        assert!(plain.runs().iter().map(story).eq(other.runs().iter().map(story)));
+    }
+    assert_eq!(story(&system.outcome(&scenario, 2)), story(&plain.runs()[2]));
+    assert_eq!(story(&system.trace(&scenario, 2).0), story(&plain.runs()[2]));
 
     let watched = system.invariant("a state can be read back", |nodes| {
         nodes.of::<R>().all(|node| {
@@ -45,17 +47,19 @@ where
 }
 
 #[test]
-fn every_store_has_the_runs_of_a_survey_with_the_same_seed() {
-    runs_as_in_a_survey(Abd::new);
-    runs_as_in_a_survey(|_| Dynamo::new(3, 2, 2));
-    runs_as_in_a_survey(LastWriterWins::new);
-    runs_as_in_a_survey(MultiValueRegister::new);
-    runs_as_in_a_survey(OrSet::new);
-    runs_as_in_a_survey(PnCounter::new);
-    runs_as_in_a_survey(Paxos::new);
-    runs_as_in_a_survey(MultiPaxos::new);
-    runs_as_in_a_survey(Raft::new);
-    runs_as_in_a_survey(Pbft::new);
+fn a_store_has_the_same_runs_under_any_role_name_and_with_any_true_invariant() {
+    depends_only_on_its_seed(Abd::new);
+    depends_only_on_its_seed(|_| Dynamo::new(3, 2, 2));
+    depends_only_on_its_seed(|_| Dynamo::new(3, 2, 2).sloppy());
+    depends_only_on_its_seed(LastWriterWins::new);
+    depends_only_on_its_seed(MultiValueRegister::new);
+    depends_only_on_its_seed(OrSet::new);
+    depends_only_on_its_seed(PnCounter::new);
+    depends_only_on_its_seed(Paxos::new);
+    depends_only_on_its_seed(MultiPaxos::new);
+    depends_only_on_its_seed(Raft::new);
+    depends_only_on_its_seed(|node| Raft::new(node).on_disk().snapshots(5).leases(1.1));
+    depends_only_on_its_seed(Pbft::new);
 }
 
 #[test]
@@ -86,61 +90,12 @@ fn the_model_checker_takes_a_store() {
 }
 
 #[test]
-fn a_live_view_is_that_of_the_replicas() {
-    let busy = Scenario::nodes(3).arrivals(Arrivals::poisson(0.1));
-    let shown = |view: LiveView| view.replay("at 400: crash 0\nat 700: heal").bundle();
-    let (new, old) = (
-        LiveView::of("Raft", &System::of(3, Raft::new), &busy),
-        LiveView::of_replicas("Raft", Raft::new, &busy),
-    );
-    assert!(shown(new).text("text/html").unwrap() == shown(old).text("text/html").unwrap());
-}
-
-#[test]
 fn a_disk_is_reported_as_unused() {
     let scenario = Scenario::nodes(3).disk(Distribution::deterministic(5.0));
     let (_, doubts) = with_doubts(|| System::of(3, Abd::new).simulate(&scenario, Trials::runs(2)));
     assert!(
         doubts.iter().any(|it| it.cause == Cause::UnusedSetting && it.sentence.contains("`disk`"))
     );
-}
-
-#[test]
-fn the_methods_that_both_traits_have_are_not_ambiguous() {
-    let raft = Raft::new(0);
-    assert_eq!(
-        (raft.label(), raft.entries(), raft.compacted()),
-        (Replica::label(&raft), vec![], 0)
-    );
-    let message = pillars::state::protocols::AbdMessage::Stored { operation: 1 };
-    assert_eq!(Abd::message_label(&message), <Abd as Replica>::message_label(&message));
-}
-
-data! { struct Both; }
-
-impl Actor for Both {
-    type Object = CounterSpec;
-    type Message = ();
-
-    fn on_message(&mut self, _: usize, (): (), _: &mut Context<Self>) {}
-}
-
-impl Replica for Both {
-    type Object = CounterSpec;
-    type Message = ();
-
-    fn call(&mut self, request: Request, _: CounterCall, out: &mut Outbox<Self>) {
-        out.reply(request, CounterReply::Value(0));
-    }
-
-    fn message(&mut self, _: usize, (): (), _: &mut Outbox<Self>) {}
-}
-
-#[test]
-fn a_reader_s_type_with_both_traits_runs_as_the_constructor_says() {
-    let answered = |system: System<CounterSpec>| {
-        system.simulate(&Scenario::nodes(1).reads(1.0), Trials::runs(2)).share("answered").mean
-    };
-    assert_eq!(answered(System::of::<Both>(1, |_| Both)), 0.0);
-    assert_eq!(answered(System::of_replicas(1, |_| Both)), 1.0);
+    let on_disk = System::of(3, |node| Raft::new(node).on_disk());
+    assert!(with_doubts(|| on_disk.outcome(&scenario, 0)).1.is_empty());
 }

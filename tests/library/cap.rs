@@ -4,9 +4,9 @@
 use crate::said::each_says;
 use pillars::experiment::{HistoryTimeline as _, Measures as _, SurveyTimeline as _};
 use pillars::prelude::{
-    Abd, CallOf, ConsistencyChecker, CounterCall, CounterReply, CounterSpec, Dynamo, History,
-    KeyValueCall, LastWriterWins, MultiValueRegister, MultiValueReply, OrSet, Outbox, Outcome,
-    PnCounter, RegisterReply, Replica, Request, Scenario, ScenarioResults, Workload,
+    Abd, Actor, Context, System, data, ConsistencyChecker, CounterCall, CounterReply, CounterSpec, Dynamo, History,
+    KeyValueCall, LastWriterWins, MultiValueRegister, MultiValueReply, OrSet, Outcome,
+    PnCounter, RegisterReply, Request, Scenario, ScenarioResults, Workload,
 };
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -42,7 +42,7 @@ fn keeps<O: Workload>(name: &str, survey: &ScenarioResults<O>, promise: &Promise
     }
 }
 
-fn both<R: Replica>(
+fn both<R: Actor>(
     name: &str,
     replica: impl Fn(usize) -> R + Sync + Copy,
     healthy: &Promise,
@@ -201,25 +201,31 @@ fn disks_matter() {
     }
 }
 
-/// A protocol written as a reader would: a counter that loses increments.
-struct Naive(i64);
+data! {
+    /// A protocol written as a reader would: a counter that loses increments.
+    struct Naive(i64);
+}
 
-impl Replica for Naive {
+impl Actor for Naive {
     type Object = CounterSpec;
     type Message = i64;
 
-    fn call(&mut self, request: Request, call: CallOf<Self>, out: &mut Outbox<Self>) {
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
+
+    fn on_request(&mut self, request: Request, call: CounterCall, cx: &mut Context<Self>) {
         match call {
-            CounterCall::Read => out.reply(request, CounterReply::Value(self.0)),
+            CounterCall::Read => cx.reply(request, CounterReply::Value(self.0)),
             CounterCall::Add(amount) => {
                 self.0 += amount;
-                out.broadcast(self.0);
-                out.reply(request, CounterReply::Added);
+                cx.broadcast(self.0);
+                cx.reply(request, CounterReply::Added);
             }
         }
     }
 
-    fn message(&mut self, _: usize, told: i64, _: &mut Outbox<Self>) {
+    fn on_message(&mut self, _: usize, told: i64, _: &mut Context<Self>) {
         self.0 = self.0.max(told);
     }
 }
@@ -249,12 +255,12 @@ fn a_run_is_a_function_of_its_seed_on_any_number_of_threads() {
 /// Requests and messages add up, and a healthy network loses none.
 #[test]
 fn what_is_sent_arrives_unless_something_is_wrong() {
-    let healthy = Scenario::nodes(5).run(Abd::new, 0);
+    let healthy = System::of(5, Abd::new).outcome(&Scenario::nodes(5), 0);
     assert!(healthy.messages.0 - healthy.messages.1 < 40, "{:?}", healthy.messages);
-    let lossy = Scenario::nodes(5).loss(0.5).run(LastWriterWins::new, 0);
+    let lossy = System::of(5, LastWriterWins::new).outcome(&Scenario::nodes(5).loss(0.5), 0);
     let (sent, delivered) = lossy.messages;
     assert!((0.4..0.6).contains(&(delivered as f64 / sent as f64)), "{sent} {delivered}");
-    let doubled = Scenario::nodes(5).duplication(1.0).run(LastWriterWins::new, 0);
+    let doubled = System::of(5, LastWriterWins::new).outcome(&Scenario::nodes(5).duplication(1.0), 0);
     let (sent, delivered) = doubled.messages;
     assert!((1.9..=2.0).contains(&(delivered as f64 / sent as f64)), "{sent} {delivered}");
 }

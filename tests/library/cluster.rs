@@ -4,53 +4,49 @@
 use crate::said::each_says;
 use pillars::experiment::Measures;
 use pillars::prelude::{
-    Abd, CallOf, CounterCall, CounterReply, CounterSpec, Distribution, Outbox, Property, Replica,
-    Request, Scenario, Schedule, Verdict,
+    Abd, Actor, Context, States, System, data, CounterCall, CounterReply, CounterSpec, Distribution, Property,
+    Request, Scenario, Verdict,
 };
 
-/// A counter whose replicas keep the larger number they have heard of, and its property: no
-/// replica's number ever goes down.
-#[derive(Clone)]
-struct Larger {
-    number: i64,
-    forgets: bool,
-}
-
-struct NeverDown(Vec<i64>);
-
-impl Property<Larger> for NeverDown {
-    fn name(&self) -> &'static str {
-        "numbers do not go down"
-    }
-
-    fn check(&mut self, node: usize, replicas: &[Larger]) -> Result<(), String> {
-        let (before, now) = (self.0[node], replicas[node].number);
-        self.0[node] = now;
-        if now >= before { Ok(()) } else { Err(format!("node {node} had {before}, has {now}")) }
+data! {
+    /// A counter whose replicas keep the larger number they have heard of, and its property: no
+    /// replica's number ever goes down.
+    struct Larger {
+        number: i64,
+        forgets: bool,
     }
 }
 
-impl Replica for Larger {
+fn never_down(numbers: &mut [i64; 3], node: usize, larger: &Larger, _: &States) -> Result<(), String> {
+    let (before, now) = (std::mem::replace(&mut numbers[node], larger.number), larger.number);
+    if now >= before { Ok(()) } else { Err(format!("node {node} had {before}, has {now}")) }
+}
+
+impl Actor for Larger {
     type Object = CounterSpec;
     type Message = i64;
 
-    fn call(&mut self, request: Request, call: CallOf<Self>, out: &mut Outbox<Self>) {
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
+
+    fn on_request(&mut self, request: Request, call: CounterCall, cx: &mut Context<Self>) {
         match call {
-            CounterCall::Read => out.reply(request, CounterReply::Value(self.number)),
+            CounterCall::Read => cx.reply(request, CounterReply::Value(self.number)),
             CounterCall::Add(more) => {
                 self.number += more;
-                out.broadcast(self.number);
-                out.reply(request, CounterReply::Added);
+                cx.broadcast(self.number);
+                cx.reply(request, CounterReply::Added);
             }
         }
     }
 
-    fn message(&mut self, _: usize, told: i64, _: &mut Outbox<Self>) {
+    fn on_message(&mut self, _: usize, told: i64, _: &mut Context<Self>) {
         self.number = if self.forgets { told } else { self.number.max(told) };
     }
 
-    fn properties(nodes: usize) -> Vec<Box<dyn Property<Self>>> {
-        vec![Box::new(NeverDown(vec![0; nodes]))]
+    fn properties() -> Vec<Property<Self>> {
+        vec![Property::new("numbers do not go down", [0; 3], never_down)]
     }
 
     fn label(&self) -> String {
@@ -81,8 +77,6 @@ fn a_property_that_does_not_hold_ends_the_run_and_is_told() {
         let (_, drawing) = scenario.trace(forgetful, run.run);
         assert!(drawing.messages.iter().all(|arrow| arrow.lost.is_none()));
         under_way += drawing.messages.iter().filter(|arrow| arrow.arrived.is_none()).count();
-        let (_, followed) = Schedule::of(&scenario, forgetful, run.run).trace(forgetful);
-        assert_eq!(followed.messages, drawing.messages);
     }
     assert!(under_way > 0);
     // Nobody looks, and it goes on to its end.
@@ -114,7 +108,7 @@ fn a_trace_has_every_message_once_and_those_that_were_lost_without_an_end() {
         ("crash", Scenario::nodes(3).crash(1, 200.0..400.0)),
     ] {
         let (outcome, drawing) = scenario.trace(Abd::new, 4);
-        let plain = scenario.run(Abd::new, 4);
+        let plain = System::of(3, Abd::new).outcome(&scenario, 4);
         assert_eq!(format!("{:?}", plain.history), format!("{:?}", outcome.history), "{name}");
         let arrived = drawing.messages.iter().filter(|arrow| arrow.arrived.is_some()).count();
         assert_eq!(arrived as u64, outcome.messages.1, "{name}");
@@ -166,38 +160,50 @@ fn messages_between_regions_take_as_long_as_they_say() {
     assert_eq!(one.latency(&[3, 4], 0.5).mean, 160.0);
 }
 
-/// One that sends itself messages without end.
-struct Restless;
+data! {
+    /// One that passes messages on without end.
+    struct Restless;
+}
 
-impl Replica for Restless {
+impl Actor for Restless {
     type Object = CounterSpec;
     type Message = ();
 
-    fn start(&mut self, out: &mut Outbox<Self>) {
-        out.send(out.node(), ());
+    fn has_stable_storage(&self) -> bool {
+        true
     }
 
-    fn call(&mut self, request: Request, _: CallOf<Self>, out: &mut Outbox<Self>) {
-        out.refuse(request);
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.send((cx.node() + 1) % cx.nodes(), ());
     }
 
-    fn message(&mut self, _: usize, (): (), out: &mut Outbox<Self>) {
-        out.send(out.node(), ());
+    fn on_request(&mut self, request: Request, _: CounterCall, cx: &mut Context<Self>) {
+        cx.refuse(request);
+    }
+
+    fn on_message(&mut self, _: usize, (): (), cx: &mut Context<Self>) {
+        cx.send((cx.node() + 1) % cx.nodes(), ());
     }
 }
 
-/// One that never answers, and one that panics.
-struct Silent(bool);
+data! {
+    /// One that never answers, and one that panics.
+    struct Silent(bool);
+}
 
-impl Replica for Silent {
+impl Actor for Silent {
     type Object = CounterSpec;
     type Message = ();
 
-    fn call(&mut self, _: Request, call: CallOf<Self>, _: &mut Outbox<Self>) {
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
+
+    fn on_request(&mut self, _: Request, call: CounterCall, _: &mut Context<Self>) {
         assert!(!self.0, "the reader's own words about {call}");
     }
 
-    fn message(&mut self, _: usize, (): (), _: &mut Outbox<Self>) {}
+    fn on_message(&mut self, _: usize, (): (), _: &mut Context<Self>) {}
 }
 
 #[test]
@@ -214,7 +220,7 @@ fn what_finds_no_end_or_makes_no_sense_is_told_in_a_sentence() {
     type Case = (Box<dyn Fn()>, &'static str);
     let cases: Vec<Case> = vec![
         (
-            Box::new(|| drop(Scenario::nodes(3).steps(10_000).survey(|_| Restless, 2))),
+            Box::new(|| drop(Scenario::nodes(3).steps(10_000).latency(Distribution::deterministic(0.0)).survey(|_| Restless, 2))),
             "have not come to rest; does one send messages or set timers without end?",
         ),
         (

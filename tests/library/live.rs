@@ -25,6 +25,14 @@ fn any_scenario(random: &mut Rng) -> Scenario {
     settings.iter().filter(|_| random.below(2) == 0).fold(base, |it, set| set(it))
 }
 
+fn store_view<A: Actor>(store: fn(usize) -> A, scenario: &Scenario) -> LiveView {
+    LiveView::of("", &System::of(scenario.setting().nodes, store), scenario)
+}
+
+fn run<A: Actor>(store: fn(usize) -> A, scenario: &Scenario) -> Outcome<A::Object> {
+    System::of(scenario.setting().nodes, store).outcome(scenario, 0)
+}
+
 /// Adds an intervention at any time, and returns that time and the new view.
 fn intervene(view: &LiveView, actions: &[&str], random: &mut Rng) -> (f64, LiveView) {
     let action = actions[random.below(actions.len())]
@@ -44,10 +52,10 @@ fn no_intervention_changes_the_past_of_a_cluster() {
     let mut changed = 0;
     for seed in 0..60 {
         let random = &mut Rng::new(seed, 0, "session");
-        let mut view = LiveView::of_replicas("", Raft::new, &any_scenario(random));
+        let mut view = store_view(Raft::new, &any_scenario(random));
         for _ in 0..5 {
             let (time, next) = intervene(&view, &actions, random);
-            let both = [&view, &next].map(|it| it.scenarios()[0].run(Raft::new, 0).history);
+            let both = [&view, &next].map(|it| run(Raft::new, &it.scenarios()[0]).history);
             let [old, new] = both
                 .each_ref()
                 .map(|it| it.prefix(it.events().partition_point(|event| event.at < time)));
@@ -62,7 +70,7 @@ fn no_intervention_changes_the_past_of_a_cluster() {
 
 #[test]
 fn the_lag_of_a_counter_grows_during_a_partition_and_ignores_the_future() {
-    let cut = LiveView::of_replicas("", PnCounter::new, &busy()).replay("at 200: cut 0");
+    let cut = store_view(PnCounter::new, &busy()).replay("at 200: cut 0");
     let healed = cut.replay("at 200: cut 0\nat 600: heal");
     assert_eq!(past(&cut, 600.0), past(&healed, 600.0));
 
@@ -120,17 +128,16 @@ fn a_changed_queue_follows_the_theory_of_its_new_setting() {
 
 #[test]
 fn a_session_is_the_scenario_that_one_would_write() {
-    let view = LiveView::of_replicas("", Abd::new, &busy())
+    let view = store_view(Abd::new, &busy())
         .replay("at 100: crash 1\nat 200: heal\nat 300: cut 0 1\nat 500: heal 0");
     let written = busy()
         .crash(1, 100.0..200.0)
         .partition(&[&[0, 1], &[2, 3]], 300.0..500.0)
-        .bridge([&[0, 1], &[0, 2, 3]], 500.0..1000.0)
-        .run(Abd::new, 0);
-    assert_eq!(view.scenarios()[0].run(Abd::new, 0).history, written.history);
+        .bridge([&[0, 1], &[0, 2, 3]], 500.0..1000.0);
+    assert_eq!(run(Abd::new, &view.scenarios()[0]).history, run(Abd::new, &written).history);
 
     let ended =
-        written.history.operations().iter().filter(|it| it.reply().is_some() && it.ended < 1000.0);
+        run(Abd::new, &written).history.operations().iter().filter(|it| it.reply().is_some() && it.ended < 1000.0);
     assert_eq!(view.results(100.0)[0].total().fresh, ended.count());
 }
 
@@ -145,12 +152,12 @@ fn two_designs_get_the_same_requests() {
                 .filter(|it| it.0 < 1000.0),
         )
     };
-    let plain = calls(busy().run(LastWriterWins::new, 0).history);
+    let plain = calls(run(LastWriterWins::new, &busy()).history);
     let slow = busy()
         .service(Distribution::exponential(3.0))
         .retries(Backoff::exponential(1.0, 9.0, 2))
         .failover();
-    let retried = calls(slow.run(Abd::new, 0).history);
+    let retried = calls(run(Abd::new, &slow).history);
     assert!(plain.len() < retried.len() && plain.iter().all(|it| retried.contains(it)));
 }
 
@@ -158,8 +165,8 @@ fn two_designs_get_the_same_requests() {
 fn the_verdict_follows_the_run() {
     fn program() {
         let single = busy().clients(2).latency(Distribution::deterministic(0.0));
-        LiveView::of_replicas("", LastWriterWins::new, &single)
-            .beside(&LiveView::of_replicas("", Abd::new, &single))
+        store_view(LastWriterWins::new, &single)
+            .beside(&store_view(Abd::new, &single))
             .play();
     }
     let signs = |session: &str| {
@@ -221,7 +228,7 @@ fn the_verdict_names_a_node_that_has_restarted_without_its_memory() {
     fn program() {
         let scenario = steady(1).crash(0, 2500.0..2600.0);
         LiveView::of("", &System::of(1, |_| Solo { value: None }), &scenario)
-            .beside(&LiveView::of_replicas("", Abd::new, &scenario))
+            .beside(&store_view(Abd::new, &scenario))
             .play();
     }
     const LOSS: &str = "Node 0 has restarted without its memory.";
@@ -241,7 +248,7 @@ fn the_verdict_names_a_node_that_has_restarted_without_its_memory() {
 #[test]
 fn a_store_has_no_tick_while_it_answers_nobody() {
     fn program() {
-        LiveView::of_replicas("", Abd::new, &steady(3)).play();
+        store_view(Abd::new, &steady(3)).play();
     }
     for fault in ["crash 0 1", "crash 0 1 2", "cut 0\nat 1000: cut 1"] {
         let lanes = lanes(program, &format!("at 1000: {fault}\nat 2000: heal"));
@@ -274,7 +281,7 @@ fn a_queue_is_labelled_with_its_load() {
 
 #[test]
 fn a_wrong_session_gets_one_sentence() {
-    let view = || LiveView::of_replicas("", Abd::new, &busy());
+    let view = || store_view(Abd::new, &busy());
     for (line, why) in [
         ("crash 1", "is no intervention"),
         ("at 5: load 0", "is no intervention"),
@@ -286,6 +293,6 @@ fn a_wrong_session_gets_one_sentence() {
     ] {
         assert!(said(|| drop(view().replay(line))).contains(why), "{line}");
     }
-    let other = || LiveView::of_replicas("", Abd::new, &busy().reads(0.9));
+    let other = || store_view(Abd::new, &busy().reads(0.9));
     assert!(said(|| drop(view().beside(&other()))).ends_with("the same `reads`"));
 }

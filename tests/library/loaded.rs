@@ -179,7 +179,7 @@ fn the_table_agrees_with_the_definition_of_a_stale_read() {
             .isolate(0, 200.0..600.0)
             .crash(1, 500.0..700.0)
             .seed(seed);
-        let run = cut.run(LastWriterWins::new, 0);
+        let run = System::of(cut.setting().nodes, LastWriterWins::new).outcome(&cut, 0);
         let answered = || {
             run.history.operations().iter().filter(|it| it.reply().is_some() && it.invoked < 1000.0)
         };
@@ -209,7 +209,7 @@ fn the_table_agrees_with_the_definition_of_a_stale_read() {
 }
 
 #[test]
-fn a_loaded_run_replays_from_its_schedule() {
+fn a_loaded_run_is_the_same_when_it_is_traced() {
     let hard = open(3, 0.4)
         .reads(0.5)
         .service(Distribution::exponential(1.0))
@@ -219,10 +219,11 @@ fn a_loaded_run_replays_from_its_schedule() {
         .failover()
         .crash(1, 300.0..400.0)
         .pause(2, 500.0..550.0);
+    let store = System::of(3, Abd::new);
     for run in 0..5 {
         assert_eq!(
-            Schedule::of(&hard, Abd::new, run).run(Abd::new).history,
-            hard.run(Abd::new, run).history
+            store.trace(&hard, run).0.history,
+            store.outcome(&hard, run).history
         );
     }
 }

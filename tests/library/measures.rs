@@ -84,10 +84,10 @@ fn with_many_keys_losses_and_differences_are_still_found() {
 #[test]
 fn final_reads_do_not_use_up_the_limits_of_a_run() {
     // Each of the 10,000 final reads takes about 200 steps.
-    let run = Scenario::nodes(50).keys(200).until(20.0).run(Abd::new, 0);
+    let run = System::of(50, Abd::new).outcome(&Scenario::nodes(50).keys(200).until(20.0), 0);
     assert!(final_reads(&run) == 10_000 && run.steps > 1_000_000, "{}", run.steps);
 
-    let dead = Scenario::nodes(3).keys(3_000).loss(1.0).run(Raft::new, 0);
+    let dead = System::of(3, Raft::new).outcome(&Scenario::nodes(3).keys(3_000).loss(1.0), 0);
     assert!(final_reads(&dead) <= 3 * 50);
 }
 

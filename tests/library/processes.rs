@@ -71,12 +71,12 @@ fn paxos_keeps_its_decision_only_with_its_sync() {
 
 #[test]
 fn the_memory_of_replicas_survives() {
-    let mut cluster = System::of_replicas(3, Abd::new).run();
+    let mut cluster = System::of(3, Abd::new).run();
     ask(&cluster, 0, KeyValueCall::write(1, 8));
     power_failure(&mut cluster, 3);
     cluster.kill(0);
     assert_eq!(ask(&cluster, 1, KeyValueCall::read(1)), RegisterReply::Value(Some(8)));
-    let decided = decision_after_crashes(&System::of_replicas(3, Paxos::new));
+    let decided = decision_after_crashes(&System::of(3, Paxos::new));
     assert_eq!(decided, ConsensusReply::Decided(1));
 }
 
@@ -126,7 +126,7 @@ data! {
     /// What a [`Puppet`] does with the number that a client writes.
     #[derive(Copy)]
     enum Trick {
-        Append, Rewrite, NoSync, Number, Clock, WallClock, Timers, Late,
+        Append, Rewrite, SyncThen, NoSync, Number, Clock, WallClock, Timers, Late,
         Panic, Loop, Recurse, Flood, FillDisk, FillMemory,
     }
 
@@ -151,6 +151,10 @@ impl Actor for Puppet {
         match self.trick {
             Trick::Append => cx.write(number),
             Trick::Rewrite => cx.rewrite([number]),
+            Trick::SyncThen => {
+                cx.write(number);
+                return cx.sync_then(Cue::Ring(request, number));
+            }
             Trick::NoSync => (0..number).for_each(|_| cx.write(1_i64)),
             Trick::Number => number = request.number() as i64,
             Trick::Clock => number = (1e3 * cx.now()) as i64,
@@ -242,6 +246,13 @@ fn a_rewrite_replaces_the_records() {
     assert_eq!(recovered(&mut cluster), 1);
     number(&cluster, RegisterCall::Write(20));
     assert_eq!(recovered(&mut cluster), 20);
+}
+
+#[test]
+fn a_node_learns_that_its_sync_has_ended() {
+    let mut cluster = puppets(1, Trick::SyncThen);
+    assert_eq!(number(&cluster, RegisterCall::Write(5)), 5);
+    assert!(recovered(&mut cluster) >= 5);
 }
 
 #[test]
@@ -338,50 +349,53 @@ fn too_many_nodes_and_unknown_ones_are_rejected() {
     ]);
 }
 
-/// A replica that is neither `Clone`, `Debug` nor `Send`. It counts its restarts, and answers after a timer.
-struct Bare(std::rc::Rc<i64>);
+data! { struct Survivor { restarts: i64 } }
 
-impl pillars::processes::Data for Bare {
-    fn write(&self, out: &mut Vec<u8>) {
-        self.0.write(out);
-    }
-
-    fn read(bytes: &mut &[u8]) -> Option<Self> {
-        i64::read(bytes).map(|restarts| Self(restarts.into()))
-    }
-}
-
-impl Replica for Bare {
+/// Counts its restarts in stable storage, and answers after a timer.
+impl Actor for Survivor {
     type Object = RegisterSpec;
     type Message = Request;
 
-    fn restart(&mut self, _: &mut Outbox<Self>) {
-        self.0 = (*self.0 + 1).into();
+    fn has_stable_storage(&self) -> bool {
+        true
     }
 
-    fn call(&mut self, request: Request, _: RegisterCall, out: &mut Outbox<Self>) {
-        out.set_timer(f64::INFINITY, 0);
-        out.set_timer(1.0, request.number() as u64);
+    fn on_restart(&mut self, _: &mut Context<Self>) {
+        self.restarts += 1;
     }
 
-    fn timer(&mut self, name: u64, out: &mut Outbox<Self>) {
-        out.send(out.node(), Request::numbered(name as usize));
+    fn on_request(&mut self, request: Request, _: RegisterCall, cx: &mut Context<Self>) {
+        cx.set_timer(request, 1.0);
     }
 
-    fn message(&mut self, _: usize, request: Request, out: &mut Outbox<Self>) {
-        out.reply(request, RegisterReply::Value(Some(*self.0)));
+    fn on_message(&mut self, _: usize, request: Request, cx: &mut Context<Self>) {
+        cx.reply(request, RegisterReply::Value(Some(self.restarts)));
     }
 }
 
 #[test]
-fn a_replica_needs_nothing_but_data() {
-    let initial = std::rc::Rc::new(0);
-    let mut cluster = Processes::start(1, move |_| Bare(initial.clone()));
+fn a_node_with_stable_storage_restarts_with_its_memory() {
+    let mut cluster = System::of(1, |_| Survivor { restarts: 0 }).run();
     for restarts in 0..3 {
-        let read = eventually(|| cluster.ask(0, RegisterCall::Read).ok());
-        assert_eq!(read, RegisterReply::Value(Some(restarts)));
+        assert_eq!(number(&cluster, RegisterCall::Read), restarts);
         cluster.restart(0);
     }
+}
+
+#[test]
+fn raft_on_a_disk_keeps_a_write_only_with_its_sync() {
+    let after_crashes = |raft: fn(usize) -> Raft| {
+        let mut cluster = System::of(3, raft).run();
+        (1..=8).for_each(|value| _ = ask(&cluster, 0, KeyValueCall::write(1, value)));
+        power_failure(&mut cluster, 3);
+        cluster.kill(0);
+        ask(&cluster, 1, KeyValueCall::read(1))
+    };
+    let has_last = RegisterReply::Value(Some(8));
+    assert_eq!(after_crashes(|node| Raft::new(node).on_disk()), has_last);
+    assert_eq!(after_crashes(|node| Raft::new(node).on_disk().snapshots(3)), has_last);
+    let without = after_crashes(|node| Raft::new(node).on_disk().without_sync());
+    assert_eq!(without, RegisterReply::Value(None));
 }
 
 data! { struct Link; }

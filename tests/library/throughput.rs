@@ -7,7 +7,7 @@ const SERVICE: f64 = 0.1;
 
 /// `work` is the number of requests and messages that the busiest node handles for each write.
 #[track_caller]
-fn reaches_its_bound<R: Replica>(nodes: usize, work: f64, replica: impl Fn(usize) -> R) {
+fn reaches_its_bound<A: Actor>(nodes: usize, work: f64, store: fn(usize) -> A) {
     let at_load = |load: f64, until: f64| {
         let scenario = Scenario::nodes(nodes)
             .arrivals(Arrivals::poisson(load / (work * SERVICE)))
@@ -17,7 +17,7 @@ fn reaches_its_bound<R: Replica>(nodes: usize, work: f64, replica: impl Fn(usize
             .service(Distribution::exponential(SERVICE))
             .timeout(50.0)
             .until(until);
-        scenario.run(&replica, 0).over_time(100.0).during(until / 2.0..until)
+        System::of(nodes, store).outcome(&scenario, 0).over_time(100.0).during(until / 2.0..until)
     };
 
     let below = at_load(0.85, 2_000.0).total();

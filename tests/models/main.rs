@@ -2,6 +2,7 @@
 
 mod precision;
 mod said;
+mod seeds;
 mod units;
 
 mod calibration;

@@ -1,16 +1,15 @@
-//! The check of a reader's replica: it finds the mistakes that readers make, and none in a sound replica.
+//! The fuzzer finds the mistakes that readers make in a store, and none in a sound store.
 
 use super::store::{Flaw, Store};
 use pillars_models::state::protocols::Abd;
-use pillars_models::tools::cluster::Replica;
-use pillars_models::tools::fuzz::{ReplicaCheck, check_replica};
+use pillars_models::tools::actor::{Actor, Fuzzed, System};
 use pillars_models::truth::paxos::{MultiPaxos, Paxos};
 use pillars_models::truth::raft::Raft;
 
-type Check = fn(u64) -> ReplicaCheck;
+type Check = fn(u64) -> Fuzzed;
 
-fn of<R: Replica>(replica: impl Fn(usize) -> R + Sync, seed: u64) -> ReplicaCheck {
-    check_replica(5, replica, seed)
+fn of<A: Actor>(actor: impl Fn(usize) -> A + Send + Sync + 'static, seed: u64) -> Fuzzed {
+    System::of(5, actor).fuzz(seed)
 }
 
 const ANSWERS: &str = "the answers are linearizable";
@@ -84,8 +83,8 @@ const MISTAKES: [(&str, Check, &str); 18] = [
     ),
 ];
 
-fn store(flaw: Flaw, seed: u64) -> ReplicaCheck {
-    of(|_| Store::new(flaw), seed)
+fn store(flaw: Flaw, seed: u64) -> Fuzzed {
+    of(move |_| Store::new(flaw), seed)
 }
 
 /// In how many checks with these seeds each mistake is found, and the longest check in seconds.

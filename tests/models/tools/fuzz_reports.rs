@@ -1,37 +1,43 @@
 //! The fuzzer's reports lead to the cause of a failure.
 
 use pillars_models::state::protocols::{Abd, LastWriterWins};
-use pillars_models::tools::cluster::{LogEntry, Outbox, Replica, Request};
+use pillars_models::data;
+use pillars_models::tools::actor::{Actor, Context, Fuzzed, System};
+use pillars_models::tools::cluster::{LogEntry, Request};
 use pillars_models::tools::consistency::{RegisterCall, RegisterReply, RegisterSpec};
-use pillars_models::tools::fuzz::{Nemesis, ReplicaCheck, check_replica, fuzz, wrong};
 use pillars_models::tools::interrupt::tick;
 
-#[derive(Clone, Copy, PartialEq)]
-enum Habit {
-    Forgets,
-    Panics,
-    Loops,
-    Floods,
-    FallsSilent,
+data! {
+    #[derive(Copy)]
+    enum Habit {
+        Forgets,
+        Panics,
+        Loops,
+        Floods,
+        FallsSilent,
+    }
+
+    /// A register on one node, with a bad habit.
+    struct Unruly(Habit, Option<i64>);
+
+    enum Message { Ping }
 }
 
-/// A register on one node, with a bad habit.
-struct Unruly(Habit, Option<i64>);
-
-#[derive(Clone, Debug)]
-struct Ping;
-
-impl Replica for Unruly {
+impl Actor for Unruly {
     type Object = RegisterSpec;
-    type Message = Ping;
+    type Message = Message;
 
-    fn restart(&mut self, _: &mut Outbox<Self>) {
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
+
+    fn on_restart(&mut self, _: &mut Context<Self>) {
         self.1 = None;
     }
 
-    fn call(&mut self, request: Request, call: RegisterCall, out: &mut Outbox<Self>) {
+    fn on_request(&mut self, request: Request, call: RegisterCall, cx: &mut Context<Self>) {
         let RegisterCall::Write(value) = call else {
-            return out.reply(request, RegisterReply::Value(self.1));
+            return cx.reply(request, RegisterReply::Value(self.1));
         };
         match self.0 {
             Habit::Forgets => self.1 = Some(value),
@@ -40,20 +46,20 @@ impl Replica for Unruly {
             Habit::Loops => loop {
                 tick();
             },
-            Habit::Floods | Habit::FallsSilent => return out.broadcast(Ping),
+            Habit::Floods | Habit::FallsSilent => return cx.broadcast(Message::Ping),
         }
-        out.reply(request, RegisterReply::Written);
+        cx.reply(request, RegisterReply::Written);
     }
 
-    fn message(&mut self, _: usize, _: Ping, out: &mut Outbox<Self>) {
+    fn on_message(&mut self, _: usize, _: Message, cx: &mut Context<Self>) {
         if self.0 == Habit::Floods {
-            out.broadcast(Ping);
+            cx.broadcast(Message::Ping);
         }
     }
 }
 
-fn check(nodes: usize, habit: Habit) -> ReplicaCheck {
-    check_replica(nodes, |_| Unruly(habit, None), 1)
+fn check(nodes: usize, habit: Habit) -> Fuzzed {
+    System::of(nodes, move |_| Unruly(habit, None)).fuzz(1)
 }
 
 #[test]
@@ -102,33 +108,39 @@ fn the_diagram_of_an_unanswered_request_begins_with_that_request() {
     assert!(run.messages.iter().any(|it| is_it(&it.label, it.sent)), "{what}");
 }
 
-/// A register with an entry for each write. A crash loses the log, and then the register appends entries of a new term, but answers no more.
-#[derive(Default)]
-struct VolatileLog {
-    values: Vec<i64>,
-    has_lost_entries: bool,
+data! {
+    /// A register with an entry for each write. A crash loses the log, and then the register appends entries of a new term, but answers no more.
+    #[derive(Default)]
+    struct VolatileLog {
+        values: Vec<i64>,
+        has_lost_entries: bool,
+    }
 }
 
-impl Replica for VolatileLog {
+impl Actor for VolatileLog {
     type Object = RegisterSpec;
     type Message = ();
 
-    fn restart(&mut self, _: &mut Outbox<Self>) {
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
+
+    fn on_restart(&mut self, _: &mut Context<Self>) {
         self.has_lost_entries |= !std::mem::take(&mut self.values).is_empty();
     }
 
-    fn call(&mut self, request: Request, call: RegisterCall, out: &mut Outbox<Self>) {
+    fn on_request(&mut self, request: Request, call: RegisterCall, cx: &mut Context<Self>) {
         match call {
             _ if self.has_lost_entries => self.values.push(0),
             RegisterCall::Write(value) => {
                 self.values.push(value);
-                out.reply(request, RegisterReply::Written);
+                cx.reply(request, RegisterReply::Written);
             }
-            _ => out.reply(request, RegisterReply::Value(self.values.last().copied())),
+            _ => cx.reply(request, RegisterReply::Value(self.values.last().copied())),
         }
     }
 
-    fn message(&mut self, _: usize, (): (), _: &mut Outbox<Self>) {}
+    fn on_message(&mut self, _: usize, (): (), _: &mut Context<Self>) {}
 
     fn entries(&self) -> Vec<LogEntry> {
         let term = 1 + u64::from(self.has_lost_entries);
@@ -138,7 +150,7 @@ impl Replica for VolatileLog {
 
 #[test]
 fn a_missing_answer_is_traced_to_lost_entries() {
-    let found = check_replica(1, |_| VolatileLog::default(), 1);
+    let found = System::of(1, |_| VolatileLog::default()).fuzz(1);
     assert_eq!(found.mistakes[0].property, "committed entries are never replaced");
     assert!(found.mistakes[0].what.contains("restarted without it"), "{}", found.mistakes[0].what);
     let late = found.mistakes.iter().find(|it| it.what.contains("gets no answer")).unwrap();
@@ -150,20 +162,20 @@ fn a_missing_answer_is_traced_to_lost_entries() {
 fn the_report_does_not_depend_on_the_number_of_threads() {
     let reports = [1, 3].map(|threads| {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();
-        let hasty = || check_replica(3, |node| Abd::new(node).without_write_back(), 5);
+        let hasty = || System::of(3, |node| Abd::new(node).without_write_back()).fuzz(5);
         pool.install(|| format!("{:?} {:?}", hasty(), check(3, Habit::Floods)))
     });
     assert!(reports[0] == reports[1] && reports[0].contains("linearizable"));
 }
 
 #[test]
-fn a_finding_shrinks_itself() {
-    let found = fuzz(|seed| Nemesis::new(3).run(seed), LastWriterWins::new, 0..10).unwrap();
-    let small = found.shrink(LastWriterWins::new);
-    assert!(small.schedule.len() <= 4, "{:?}", small.schedule);
-    assert!(wrong(&small.schedule.run(LastWriterWins::new)).unwrap().contains("not linearizable"));
+fn a_counterexample_is_short_and_can_be_replayed() {
+    let store = System::of(3, LastWriterWins::new);
+    let small = store.fuzz(1).counterexample().unwrap();
+    assert!(small.steps().len() <= 4, "{small}");
+    assert!(store.replay(&small.schedule()).broken().unwrap().property.contains("linearizable"));
 
-    let panics = |_| Unruly(Habit::Panics, None);
-    let small = fuzz(|seed| Nemesis::new(3).run(seed), panics, 0..10).unwrap().shrink(panics);
-    assert!(wrong(&small.schedule.run(panics)).unwrap().contains("no room for"));
+    let panics = System::of(3, |_| Unruly(Habit::Panics, None));
+    let small = panics.fuzz(1).counterexample().unwrap();
+    assert!(panics.replay(&small.schedule()).broken().unwrap().what.contains("no room for"));
 }

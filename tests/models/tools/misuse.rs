@@ -1,9 +1,12 @@
 //! What cannot work is told in a sentence, whoever's protocol it is, and nothing runs for ever.
 
 use crate::said::each_says;
-use pillars_models::tools::cluster::{CallOf, Outbox, Replica, Request, Scenario, Schedule};
+use crate::seeds::{first_failure, system_for, wrong};
+use pillars_models::data;
+use pillars_models::tools::actor::{Actor, Context, System};
+use pillars_models::tools::cluster::{Request, Scenario};
 use pillars_models::tools::consistency::{RegisterCall, RegisterReply, RegisterSpec};
-use pillars_models::tools::fuzz::{Nemesis, fuzz, shrink, wrong};
+use pillars_models::tools::fuzz::Nemesis;
 use pillars_models::tools::model_check::{ModelChecker, Network};
 use pillars_models::tools::sim::Distribution;
 use pillars_models::truth::agreement::BenOr;
@@ -11,62 +14,67 @@ use pillars_models::truth::byzantine::{ByzantineFault, OralMessages, Pbft};
 use pillars_models::truth::paxos::{MultiPaxos, Paxos};
 use pillars_models::truth::raft::{Raft, RaftSpec};
 
-/// What a reader's protocol may do wrong.
-#[derive(Clone, Copy, PartialEq)]
-enum Habit {
-    /// It answers nobody.
-    Silent,
-    /// It panics at the tenth call.
-    Panics,
-    /// It sends to whom there is not.
-    Misaddresses,
-    /// Each message makes one for everybody.
-    Floods,
-    /// It sets a timer that rings at once, and then again.
-    Restless,
-}
+data! {
+    /// What a reader's protocol may do wrong.
+    #[derive(Copy)]
+    enum Habit {
+        /// It answers nobody.
+        Silent,
+        /// It panics at the tenth call.
+        Panics,
+        /// It sends to whom there is not.
+        Misaddresses,
+        /// Each message makes one for everybody.
+        Floods,
+        /// It sets a timer that rings at once, and then again.
+        Restless,
+    }
 
-struct Reader {
-    habit: Habit,
-    calls: usize,
+    struct Reader {
+        habit: Habit,
+        calls: usize,
+    }
 }
 
 impl Reader {
-    fn with(habit: Habit) -> impl Fn(usize) -> Self + Sync {
+    fn with(habit: Habit) -> impl Fn(usize) -> Self + Send + Sync {
         move |_| Self { habit, calls: 0 }
     }
 }
 
-impl Replica for Reader {
+impl Actor for Reader {
     type Object = RegisterSpec;
     type Message = ();
 
-    fn call(&mut self, request: Request, call: CallOf<Self>, out: &mut Outbox<Self>) {
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
+
+    fn on_request(&mut self, request: Request, call: RegisterCall, cx: &mut Context<Self>) {
         self.calls += 1;
         match self.habit {
             Habit::Silent => {}
             Habit::Panics => {
                 assert!(self.calls < 10, "the reader's own words on {call}");
                 if matches!(call, RegisterCall::Write(_)) {
-                    out.reply(request, RegisterReply::Written);
+                    cx.reply(request, RegisterReply::Written);
                 }
             }
-            Habit::Misaddresses => out.send(out.nodes(), ()),
-            Habit::Floods => out.to_all(()),
-            Habit::Restless => out.set_timer(0.0, 1),
+            Habit::Misaddresses => cx.send(cx.nodes(), ()),
+            Habit::Floods => cx.broadcast(()),
+            Habit::Restless => cx.set_timer((), 0.0),
         }
     }
 
-    fn message(&mut self, _: usize, (): (), out: &mut Outbox<Self>) {
-        out.to_all(());
-    }
-
-    fn timer(&mut self, name: u64, out: &mut Outbox<Self>) {
-        out.set_timer(0.0, name);
+    fn on_message(&mut self, _: usize, (): (), cx: &mut Context<Self>) {
+        match self.habit {
+Habit::Restless => cx.set_timer((), 0.0),
+_ => cx.broadcast(()),
+}
     }
 }
 
-/// Nobody is answered, and that is all: surveys, hunts and schedules end.
+/// Nobody is answered, and that is all: simulations end, with and without faults.
 #[test]
 fn a_protocol_that_never_answers_is_surveyed_to_the_end() {
     let silent = || Reader::with(Habit::Silent);
@@ -74,24 +82,13 @@ fn a_protocol_that_never_answers_is_surveyed_to_the_end() {
     assert_eq!(survey.availability(&[0, 1, 2]).mean, 0.0);
     assert!(survey.latency(&[0], 0.5).mean.is_infinite());
     assert_eq!((survey.linearizable().mean, survey.safe().mean), (1.0, 1.0));
-    assert!(fuzz(|seed| Nemesis::new(3).run(seed), silent(), 0..50).is_none());
-    let run = Scenario::nodes(3).run(silent(), 0);
+    assert!(first_failure(|seed| Nemesis::new(3).run(seed), silent(), 0..50).is_none());
+    let run = System::of(3, silent()).outcome(&Scenario::nodes(3), 0);
     assert_eq!(wrong(&run), None);
-    assert_eq!(Schedule::of(&Scenario::nodes(3), silent(), 0).run(silent()).history, run.history);
 }
 
-/// A hunt tells by which seed a protocol panics, and with which words; the seed repeats it.
-#[test]
-fn a_protocol_that_panics_is_hunted_down() {
-    let nemesis = |seed| Nemesis::new(3).run(seed);
-    let found = fuzz(nemesis, Reader::with(Habit::Panics), 5..50).expect("it panics");
-    assert!(found.what.starts_with("it panicked: the reader's own words on "), "{}", found.what);
-    assert_eq!(found.seed, 5);
-    let scenario = found.scenario;
-    each_says([(
-        Box::new(move || drop(scenario.run(Reader::with(Habit::Panics), 0))) as Box<dyn Fn()>,
-        "the reader's own words",
-    )]);
+fn run<A: Actor>(scenario: Scenario, actor: impl Fn(usize) -> A) {
+    system_for(&scenario, actor).outcome(&scenario, 0);
 }
 
 fn slow(nodes: usize) -> Scenario {
@@ -109,15 +106,15 @@ fn a_readers_protocol_comes_to_an_end() {
             "the reader's own words",
         ),
         (
-            Box::new(|| drop(Scenario::nodes(3).run(Reader::with(Habit::Misaddresses), 0))),
-            "there are 3 replicas, numbered from 0, but the message is to 3",
+            Box::new(|| run(Scenario::nodes(3), Reader::with(Habit::Misaddresses))),
+            "there are 3 nodes, numbered from 0, but the message is to 3",
         ),
         (
             Box::new(move || drop(bounded().survey(Reader::with(Habit::Restless), 2))),
             "took 20000 steps in",
         ),
         (
-            Box::new(move || drop(bounded().run(Reader::with(Habit::Floods), 0))),
+            Box::new(move || run(bounded(), Reader::with(Habit::Floods))),
             "have not come to rest; does one send messages or set timers without end?",
         ),
         // Without a bound of the reader's there is one too, and it is soon reached.
@@ -133,23 +130,9 @@ fn a_readers_protocol_comes_to_an_end() {
         (
             Box::new(|| {
                 let patient = Scenario::nodes(3).steps(u64::MAX);
-                drop(patient.run(Reader::with(Habit::Floods), 0));
+                run(patient, Reader::with(Habit::Floods));
             }),
             "messages are under way",
-        ),
-        (
-            Box::new(|| {
-                let silent = || Reader::with(Habit::Silent);
-                drop(shrink(&Scenario::nodes(3), silent(), 0, |it| wrong(it).is_some()));
-            }),
-            "run 0 of the scenario does not fail",
-        ),
-        (
-            Box::new(|| {
-                let schedule = Schedule::of(&Scenario::nodes(3), Raft::new, 0);
-                drop(schedule.without(3..1_000_000));
-            }),
-            "but 3..1000000 are to be left out",
         ),
     ];
     each_says(cases);
@@ -159,7 +142,7 @@ fn a_readers_protocol_comes_to_an_end() {
 fn quorums_of_more_than_there_are_are_told() {
     let cases: Vec<Case> = vec![
         (
-            Box::new(|| drop(Scenario::nodes(3).run(|it| Paxos::new(it).quorums(4, 1), 0))),
+            Box::new(|| run(Scenario::nodes(3), |it| Paxos::new(it).quorums(4, 1))),
             "Paxos::quorums: a quorum is of 4 nodes, but there are 3",
         ),
         (
@@ -167,18 +150,18 @@ fn quorums_of_more_than_there_are_are_told() {
             "MultiPaxos::quorums: a quorum is of 5 nodes, but there are 3",
         ),
         (
-            Box::new(|| drop(Scenario::nodes(4).run(|it| Pbft::new(it).quorum(5), 0))),
+            Box::new(|| run(Scenario::nodes(4), |it| Pbft::new(it).quorum(5))),
             "Pbft::quorum: a quorum is of 5 nodes, but there are 4",
         ),
         // As many may lie as there are.
         (
-            Box::new(|| drop(Scenario::nodes(4).run(|it| Pbft::new(it).faults(4), 0))),
+            Box::new(|| run(Scenario::nodes(4), |it| Pbft::new(it).faults(4))),
             "clients believe what 4 + 1 replicas say, but there are 4",
         ),
         (
             Box::new(|| {
                 let liar = |it| Pbft::new(it).traitor(4, ByzantineFault::Lies);
-                drop(Scenario::nodes(4).run(liar, 0));
+                run(Scenario::nodes(4), liar);
             }),
             "4 nodes, numbered from 0, but node 4 is to be a traitor",
         ),
@@ -186,7 +169,7 @@ fn quorums_of_more_than_there_are_are_told() {
         (
             Box::new(|| {
                 let short = |it| Paxos::new(it).quorums(4, 4);
-                drop(fuzz(|seed| Nemesis::new(3).run(seed), short, 0..10));
+                drop(System::of(3, short).fuzz(1));
             }),
             "a quorum is of 4 nodes, but there are 3",
         ),
@@ -202,7 +185,7 @@ fn time_outs_that_are_over_before_an_answer_are_told() {
     let cases: Vec<Case> = vec![
         (
             Box::new(|| {
-                drop(slow(3).run(|it| Raft::new(it).timeouts(20.0, 40.0).heartbeat(5.0), 0))
+                run(slow(3), |it| Raft::new(it).timeouts(20.0, 40.0).heartbeat(5.0))
             }),
             "the longest election timeout is 40 ms, but a message and its answer take 60 ms",
         ),
@@ -211,7 +194,7 @@ fn time_outs_that_are_over_before_an_answer_are_told() {
             "the patience of a proposer is 50 ms, but a message and its answer take 60 ms",
         ),
         (
-            Box::new(|| drop(slow(3).run(|it| MultiPaxos::new(it).timing(5.0, 20.0), 0))),
+            Box::new(|| run(slow(3), |it| MultiPaxos::new(it).timing(5.0, 20.0))),
             "the longest election timeout is 40 ms, but a message and its answer take 60 ms",
         ),
     ];
@@ -221,7 +204,7 @@ fn time_outs_that_are_over_before_an_answer_are_told() {
     assert_eq!(alone.availability(&[0]).mean, 1.0);
     let far = Distribution::deterministic(400.0);
     let regions = Scenario::nodes(3).regions(&[&[0, 1], &[2]], far);
-    assert!(regions.run(Raft::new, 0).broken.is_none());
+    assert!(System::of(3, Raft::new).outcome(&regions, 0).broken.is_none());
 }
 
 /// Protocols by majorities do with an even number of nodes, which bears no more failures than one

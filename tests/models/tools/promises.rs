@@ -4,11 +4,11 @@ use super::chain::Chain;
 use pillars_models::data;
 use pillars_models::state::protocols::LastWriterWins;
 use pillars_models::tools::actor::{Actor, Context, System};
-use pillars_models::tools::cluster::{LogEntry, Outbox, Replica, Request};
+use pillars_models::tools::cluster::{LogEntry, Request};
 use pillars_models::tools::consistency::{
     CounterCall, CounterReply, CounterSpec, RegisterCall, RegisterReply, RegisterSpec,
 };
-use pillars_models::tools::fuzz::{Consistency, FaultKind, Fuzzer, Liveness, ReplicaCheck, Trial};
+use pillars_models::tools::fuzz::{Consistency, FaultKind, Liveness, ReplicaCheck, Trial};
 use pillars_models::truth::paxos::Paxos;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,19 +20,18 @@ const AVAILABLE: &str = "requests are answered while a minority of the nodes is 
 
 #[test]
 fn a_chain_without_failover_passes_unless_it_must_answer_while_a_node_is_down() {
-    let chain = |_| Chain::default();
-    assert_eq!(violated(&Fuzzer::new().check(3, chain)), [AVAILABLE]);
-    assert!(Fuzzer::new().liveness(Liveness::AfterFaults).check(3, chain).holds());
-    assert!(Fuzzer::new().without(FaultKind::Crash).check(3, chain).holds());
+    let chain = || System::of(3, |_| Chain::default());
+    assert_eq!(violated(&chain().fuzz(1)), [AVAILABLE]);
+    assert!(chain().liveness(Liveness::AfterFaults).fuzz(1).holds());
+    assert!(chain().without(FaultKind::Crash).fuzz(1).holds());
 }
 
 #[test]
 fn reads_from_any_node_of_a_chain_are_not_linearizable() {
-    let fuzzer = Fuzzer::new().liveness(Liveness::AfterFaults);
-    let hasty = |_| Chain { reads_anywhere: true, ..Chain::default() };
-    assert_eq!(violated(&fuzzer.check(3, hasty)), [Consistency::Linearizable.name()]);
+    let hasty = System::of(3, |_| Chain { reads_anywhere: true, ..Chain::default() }).liveness(Liveness::AfterFaults);
+    assert_eq!(violated(&hasty.fuzz(1)), [Consistency::Linearizable.name()]);
     for weaker in [Consistency::Sequential, Consistency::Causal, Consistency::Eventual] {
-        let found = fuzzer.clone().consistency(weaker).check(3, hasty);
+        let found = hasty.clone().consistency(weaker).fuzz(1);
         assert!(found.holds(), "{weaker:?}: {}", found.mistakes[0].what);
     }
 }
@@ -45,11 +44,11 @@ fn each_model_is_violated_by_a_faulty_register() {
         Consistency::Causal,
         Consistency::Eventual,
     ] {
-        let fuzzer = Fuzzer::new().consistency(model);
         let faulty = match model {
-            Consistency::Eventual => fuzzer.check(3, |_| Alone::default()),
-            _ => fuzzer.check(3, |_| Unversioned(None)),
+            Consistency::Eventual => System::of(3, |_| Alone::default()),
+            _ => System::of(3, |_| Unversioned(None)),
         };
+let faulty = faulty.consistency(model).fuzz(1);
         assert_eq!(violated(&faulty), [model.name()]);
         assert!(
             faulty.mistakes[0].what.contains("the client of node"),
@@ -57,60 +56,72 @@ fn each_model_is_violated_by_a_faulty_register() {
             faulty.mistakes[0].what
         );
     }
-    assert!(Fuzzer::new().consistency(Consistency::Eventual).check(3, LastWriterWins::new).holds());
+    assert!(System::of(3, LastWriterWins::new).consistency(Consistency::Eventual).fuzz(1).holds());
 }
 
 #[test]
 #[should_panic(expected = "the object is ConsensusSpec; choose Consistency::Sequential")]
 fn causal_consistency_is_refused_for_an_object_without_registers() {
-    Fuzzer::new().consistency(Consistency::Causal).check(3, Paxos::new);
+    System::of(3, Paxos::new).consistency(Consistency::Causal).fuzz(1);
 }
 
-/// A register without versions, in which a late message replaces a newer value.
-struct Unversioned(Option<i64>);
+data! {
+    /// A register without versions, in which a late message replaces a newer value.
+    struct Unversioned(Option<i64>);
+}
 
-impl Replica for Unversioned {
+impl Actor for Unversioned {
     type Object = RegisterSpec;
     type Message = i64;
 
-    fn call(&mut self, request: Request, call: RegisterCall, out: &mut Outbox<Self>) {
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
+
+    fn on_request(&mut self, request: Request, call: RegisterCall, cx: &mut Context<Self>) {
         let RegisterCall::Write(value) = call else {
-            return out.reply(request, RegisterReply::Value(self.0));
+            return cx.reply(request, RegisterReply::Value(self.0));
         };
         self.0 = Some(value);
-        out.broadcast(value);
-        out.reply(request, RegisterReply::Written);
+        cx.broadcast(value);
+        cx.reply(request, RegisterReply::Written);
     }
 
-    fn message(&mut self, _: usize, value: i64, _: &mut Outbox<Self>) {
+    fn on_message(&mut self, _: usize, value: i64, _: &mut Context<Self>) {
         self.0 = Some(value);
     }
 }
 
-/// A register whose replicas never talk to each other. It compacts its log after every ten writes, and does not
-/// say so.
-#[derive(Default)]
-struct Alone {
-    value: Option<i64>,
-    writes: u64,
+data! {
+    /// A register whose replicas never talk to each other. It compacts its log after every ten writes, and does not
+    /// say so.
+    #[derive(Default)]
+    struct Alone {
+        value: Option<i64>,
+        writes: u64,
+    }
 }
 
-impl Replica for Alone {
+impl Actor for Alone {
     type Object = RegisterSpec;
     type Message = ();
 
-    fn call(&mut self, request: Request, call: RegisterCall, out: &mut Outbox<Self>) {
-        if let RegisterCall::CompareAndSet(..) = call {
-            return out.refuse(request);
-        }
-        let RegisterCall::Write(value) = call else {
-            return out.reply(request, RegisterReply::Value(self.value));
-        };
-        (self.value, self.writes) = (Some(value), self.writes + 1);
-        out.reply(request, RegisterReply::Written);
+    fn has_stable_storage(&self) -> bool {
+        true
     }
 
-    fn message(&mut self, _: usize, (): (), _: &mut Outbox<Self>) {}
+    fn on_request(&mut self, request: Request, call: RegisterCall, cx: &mut Context<Self>) {
+        if let RegisterCall::CompareAndSet(..) = call {
+            return cx.refuse(request);
+        }
+        let RegisterCall::Write(value) = call else {
+            return cx.reply(request, RegisterReply::Value(self.value));
+        };
+        (self.value, self.writes) = (Some(value), self.writes + 1);
+        cx.reply(request, RegisterReply::Written);
+    }
+
+    fn on_message(&mut self, _: usize, (): (), _: &mut Context<Self>) {}
 
     fn entries(&self) -> Vec<LogEntry> {
         let first = (self.writes / 10 * 10).saturating_sub(1);
@@ -120,57 +131,72 @@ impl Replica for Alone {
 
 #[test]
 fn compaction_that_a_replica_does_not_declare_is_no_mistake() {
-    assert!(Fuzzer::new().check(1, |_| Alone::default()).holds());
+    assert!(System::of(1, |_| Alone::default()).fuzz(1).holds());
 }
 
-/// Sends numbered messages to all, and panics when it notices a fault of one kind.
-struct Witness {
-    kind: FaultKind,
-    sent: u64,
-    seen: BTreeSet<(usize, u64)>,
-    highest: BTreeMap<usize, u64>,
-    due: f64,
+data! {
+    /// Sends numbered messages to all, and panics when it notices a fault of one kind.
+    struct Witness {
+        /// The number of a `FaultKind`.
+        kind: usize,
+        sent: u64,
+        seen: BTreeSet<(usize, u64)>,
+        highest: BTreeMap<usize, u64>,
+        due: f64,
+    }
 }
 
-impl Replica for Witness {
+impl Witness {
+    fn watches(&self, kind: FaultKind) -> bool {
+        self.kind == kind as usize
+    }
+}
+
+impl Actor for Witness {
     type Object = CounterSpec;
-    type Message = (u64, f64);
+    /// The timer is `None`.
+type Message = Option<(u64, f64)>;
 
-    fn start(&mut self, out: &mut Outbox<Self>) {
-        self.due = out.now() + 40.0;
-        out.set_timer(40.0, 0);
+    fn has_stable_storage(&self) -> bool {
+        true
     }
 
-    fn restart(&mut self, out: &mut Outbox<Self>) {
-        assert!(!matches!(self.kind, FaultKind::Restart | FaultKind::Crash), "a restart");
-        self.start(out);
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        self.due = cx.now() + 40.0;
+        cx.set_timer(None, 40.0);
     }
 
-    fn timer(&mut self, _: u64, out: &mut Outbox<Self>) {
-        assert!(self.kind != FaultKind::Pause || out.now() < self.due + 1.0, "a pause");
-        self.sent += 1;
-        out.broadcast((self.sent, out.now()));
-        self.start(out);
+    fn on_restart(&mut self, cx: &mut Context<Self>) {
+        assert!(!self.watches(FaultKind::Restart) && !self.watches(FaultKind::Crash), "a restart");
+        self.on_start(cx);
     }
 
-    fn call(&mut self, request: Request, _: CounterCall, out: &mut Outbox<Self>) {
-        out.refuse(request);
+    fn on_request(&mut self, request: Request, _: CounterCall, cx: &mut Context<Self>) {
+        cx.refuse(request);
     }
 
-    fn message(&mut self, from: usize, (number, sent): (u64, f64), out: &mut Outbox<Self>) {
+    fn on_message(&mut self, from: usize, message: Self::Message, cx: &mut Context<Self>) {
+        let Some((number, sent)) = message else {
+            assert!(!self.watches(FaultKind::Pause) || cx.now() < self.due + 1.0, "a pause");
+            self.sent += 1;
+            let now = cx.now();
+            cx.broadcast(Some((self.sent, now)));
+            return self.on_start(cx);
+        };
+
         let is_new = self.seen.insert((from, number));
         let highest = self.highest.entry(from).or_default();
         *highest = number.max(*highest);
-        let noticed = match self.kind {
-            FaultKind::Duplication => !is_new,
-            FaultKind::Delay => *highest > number + 10,
-            FaultKind::ClockDrift => sent > out.now(),
-            FaultKind::Loss | FaultKind::Partition => {
-                number > 5 && !self.seen.contains(&(from, number - 5))
-            }
-            _ => false,
-        };
-        assert!(!noticed, "{:?}", self.kind);
+        let has_gap = number > 5 && !self.seen.contains(&(from, number - 5));
+        for (kind, is_noticed) in [
+            (FaultKind::Duplication, !is_new),
+            (FaultKind::Delay, *highest > number + 10),
+            (FaultKind::ClockDrift, sent > cx.now()),
+            (FaultKind::Loss, has_gap),
+            (FaultKind::Partition, has_gap),
+        ] {
+            assert!(!(is_noticed && self.watches(kind)), "{kind:?}");
+        }
     }
 }
 
@@ -189,17 +215,17 @@ fn a_kind_of_fault_occurs_only_if_it_is_switched_on() {
         (Partition, &[Loss, Crash, Delay, Pause]),
     ];
     for (kind, similar) in cases {
-        let fuzzer = Fuzzer::new().liveness(Liveness::NotRequired);
-        let fuzzer = similar.iter().fold(fuzzer, |it, kind| it.without(*kind));
-        let witness = |_| Witness {
-            kind,
+        let witness = move |_| Witness {
+            kind: kind as usize,
             sent: 0,
             seen: BTreeSet::new(),
             highest: BTreeMap::new(),
             due: 0.0,
         };
-        assert!(!fuzzer.check(3, witness).mistakes.is_empty(), "{kind:?} does not occur");
-        let found = fuzzer.without(kind).check(3, witness);
+        let system = System::of(3, witness).liveness(Liveness::NotRequired);
+        let system = similar.iter().fold(system, |it, kind| it.without(*kind));
+        assert!(!system.fuzz(1).mistakes.is_empty(), "{kind:?} does not occur");
+        let found = system.without(kind).fuzz(1);
         assert!(found.mistakes.is_empty(), "{kind:?}: {:?}", found.tried);
         assert!(!found.holds() && found.doubt.is_some(), "the witness refuses every call");
     }
@@ -208,8 +234,8 @@ fn a_kind_of_fault_occurs_only_if_it_is_switched_on() {
 #[test]
 fn a_run_is_shrunk_without_losing_messages_if_none_may_be_lost() {
     let kinds = [FaultKind::Loss, FaultKind::Partition, FaultKind::Crash];
-    let fuzzer = kinds.into_iter().fold(Fuzzer::new(), Fuzzer::without);
-    let found = fuzzer.check(3, |_| Chain { trusts_network: true, ..Chain::default() });
+    let trusting = System::of(3, |_| Chain { trusts_network: true, ..Chain::default() });
+    let found = kinds.into_iter().fold(trusting, System::without).fuzz(1);
     assert_eq!(violated(&found), [Consistency::Linearizable.name()]);
     assert!(found.mistakes[0].run.messages.iter().all(|it| it.lost.is_none()));
     let crashes = found.tried.iter().find(|it| it.trial == Trial::Crashes);

@@ -12,7 +12,7 @@ use pillars_models::control::{Seen, SheddingPolicy};
 use pillars_models::data;
 use pillars_models::state::protocols::Abd;
 use pillars_models::tools::actor::{Actor, Context, System};
-use pillars_models::tools::cluster::{FaultKind, Request, Scenario, Schedule};
+use pillars_models::tools::cluster::{FaultKind, Request, Scenario};
 use pillars_models::tools::consistency::{
     ConsistencyChecker, CounterCall, CounterReply, CounterSpec, KeyValueSpec,
 };
@@ -103,7 +103,7 @@ fn troubled() -> Scenario {
 
 #[test]
 fn simple_policies_give_the_runs_of_the_plain_queue() {
-    let history = |scenario: Scenario| scenario.run(Abd::new, 0).history;
+    let history = |scenario: Scenario| System::of(3, Abd::new).outcome(&scenario, 0).history;
     assert_eq!(history(troubled().shedding(SheddingPolicy::none())), history(troubled()));
 
     let bounded = history(troubled().capacity(5));
@@ -114,15 +114,14 @@ fn simple_policies_give_the_runs_of_the_plain_queue() {
 }
 
 #[test]
-fn a_run_that_sheds_is_linearizable_and_replays_from_its_schedule() {
+fn a_run_that_sheds_is_linearizable_and_the_same_when_it_is_traced() {
     for policy in [SheddingPolicy::deadline(4.0).newest_first(), SheddingPolicy::probability(2, 9)]
     {
         let scenario = troubled().shedding(policy).retry_budget(0.2);
-        let run = scenario.run(Abd::new, 1);
+        let run = System::of(3, Abd::new).outcome(&scenario, 1);
         assert!(run.history.operations().iter().any(|it| it.has_failed()));
         assert!(ConsistencyChecker::new().check(&KeyValueSpec, &run.history).is_linearizable());
-        assert_eq!(Schedule::of(&scenario, Abd::new, 1).run(Abd::new).history, run.history);
-        assert_eq!(scenario.trace(Abd::new, 1).0.history, run.history);
+        assert_eq!(System::of(3, Abd::new).trace(&scenario, 1).0.history, run.history);
     }
 }
 
@@ -217,7 +216,7 @@ fn the_remedies_end_the_retry_storms_of_replicated_stores() {
     let at_the_end = |run: Traffic| answered(&run, 4000.0..5000.0);
     let after = |policy| {
         let scenario = storm.clone().shedding(policy);
-        [scenario.run(Abd::new, 0).traffic(), scenario.run(Raft::new, 0).traffic()].map(at_the_end)
+        [System::of(3, Abd::new).outcome(&scenario, 0).traffic(), System::of(3, Raft::new).outcome(&scenario, 0).traffic()].map(at_the_end)
     };
 
     // A request passes several queues, so half of the timeout is too long a deadline. Raft may recover anyway,
@@ -229,7 +228,7 @@ fn the_remedies_end_the_retry_storms_of_replicated_stores() {
     for policy in [SheddingPolicy::newest(), SheddingPolicy::deadline(20.0)] {
         assert!(after(policy).iter().all(|it| *it > 0.95));
     }
-    assert!(at_the_end(storm.retry_budget(0.1).run(Abd::new, 0).traffic()) > 0.95);
+    assert!(at_the_end(System::of(3, Abd::new).outcome(&storm.retry_budget(0.1), 0).traffic()) > 0.95);
 }
 
 data! {

@@ -4,6 +4,7 @@ use super::journal::journal;
 use pillars_core::{arrivals::Arrivals, backoff::Backoff, latency::Latency};
 use pillars_models::control::{Overload, SheddingPolicy};
 use pillars_models::state::protocols::{Abd, Dynamo};
+use pillars_models::tools::actor::System;
 use pillars_models::tools::cluster::{Outcome, Scenario, Workload};
 use pillars_models::tools::sim::{Distribution, Trials};
 use pillars_models::truth::raft::Raft;
@@ -51,10 +52,10 @@ fn runs_keep_their_digests() {
     };
 
     let digests = [
-        of_run(&faulty.run(Raft::new, 0)),
-        of_run(&loaded.run(Abd::new, 1)),
-        of_run(&loaded.seed(7).run(Raft::new, 2)),
-        of_run(&spread.run(|_| Dynamo::new(3, 2, 2), 3)),
+        of_run(&System::of(3, Raft::new).outcome(&faulty, 0)),
+        of_run(&System::of(3, Abd::new).outcome(&loaded, 1)),
+        of_run(&System::of(3, Raft::new).outcome(&loaded.seed(7), 2)),
+        of_run(&System::of(3, |_| Dynamo::new(3, 2, 2)).outcome(&spread, 3)),
         of_run(&journal().outcome(&syncing, 4)),
         shed(SheddingPolicy::codel(2.0, 10.0)),
         shed(SheddingPolicy::probability(2, 9).newest_first()),

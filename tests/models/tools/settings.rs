@@ -8,7 +8,7 @@ use pillars_core::{arrivals::Arrivals, latency::Latency};
 use pillars_models::control::SheddingPolicy;
 use pillars_models::state::placement::Popularity;
 use pillars_models::state::protocols::{Abd, Dynamo};
-use pillars_models::tools::actor::TransactionSpec;
+use pillars_models::tools::actor::{System, TransactionSpec};
 use pillars_models::tools::cluster::{Scenario, Workload};
 
 #[test]
@@ -16,7 +16,7 @@ fn keys_follow_zipfs_law() {
     for keys in [10, 1_000_000] {
         let scenario = Scenario::nodes(1).arrivals(Arrivals::poisson(10.0));
         let scenario = scenario.skewed_keys(Popularity::zipf(keys, 1.0));
-        let run = scenario.run(|_| Dynamo::new(1, 1, 1), 0);
+        let run = System::of(1, |_| Dynamo::new(1, 1, 1)).outcome(&scenario, 0);
         let calls = &run.history.operations()[..run.traffic().attempts.len()];
 
         let weight =
@@ -51,7 +51,7 @@ fn a_cut_link_is_a_bridge_over_all_other_nodes() {
     let cut = Scenario::nodes(4).cut_link(3, 1, 100.0..900.0);
     let bridged = Scenario::nodes(4).bridge([&[0, 2, 3], &[0, 1, 2]], 100.0..900.0);
 
-    let history = |scenario: &Scenario| format!("{:?}", scenario.run(Abd::new, 0).history);
+    let history = |scenario: &Scenario| format!("{:?}", System::of(4, Abd::new).outcome(scenario, 0).history);
     assert_eq!(history(&cut), history(&bridged));
     assert_ne!(history(&cut), history(&cut.healthy()));
 }
@@ -81,7 +81,7 @@ fn services_and_disks_take_mixtures() {
 fn the_network_takes_a_mixture() {
     // A write of two nodes needs two round trips, one after the other.
     let scenario = Scenario::nodes(2).clients(1).reads(0.0).latency(mixed()).until(30_000.0);
-    let run = scenario.run(Abd::new, 0).traffic();
+    let run = System::of(2, Abd::new).outcome(&scenario, 0).traffic();
     let times: Vec<f64> = run.attempts.iter().filter_map(|it| it.latency()).collect();
     assert!(Estimate::of(&times).precise_error(8.0) < 2.0, "{}", Estimate::of(&times));
 }
@@ -133,7 +133,7 @@ fn a_setting_without_effect_is_named() {
         assert!(found.len() == 1 && found[0].contains(name), "{found:?}");
     }
 
-    let of_store = |scenario: Scenario| warnings(&|| drop(scenario.run(Abd::new, 0))).len();
+    let of_store = |scenario: Scenario| warnings(&|| drop(System::of(1, Abd::new).outcome(&scenario, 0))).len();
     assert_eq!(of_store(base().skewed_keys(zipf()).keys(5)), 1);
     assert_eq!(of_store(base().group_commit()), 1);
     assert_eq!(of_store(base().skewed_keys(zipf()).keys(10)), 0);

@@ -1,100 +1,102 @@
 //! A replicated key-value store as a student writes it, in a few functions, with the mistakes that students make. It
 //! exposes no labels, no log and no properties, so a checker sees only what the clients see.
 
-use pillars_models::tools::cluster::{Outbox, Replica, Request};
+use pillars_models::data;
+use pillars_models::tools::actor::{Actor, Context};
+use pillars_models::tools::cluster::Request;
 use pillars_models::tools::consistency::{KeyValueCall, KeyValueSpec, RegisterCall, RegisterReply};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What is wrong with a store.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Flaw {
-    /// Nothing.
-    None,
-    /// A node votes for every candidate of a term.
-    VotesTwice,
-    /// A node's vote is not persistent, so it can vote again in the same term after a crash.
-    ForgetsVotes,
-    /// A node votes for candidates whose logs lack committed entries.
-    VotesForAnyLog,
-    /// Two of five nodes are taken for a majority.
-    SmallMajority,
-    /// An entry of an earlier term is committed as soon as a majority has it.
-    CountsEarlierTerms,
-    /// A leader answers reads at once, although there may be a newer leader.
-    ReadsAlone,
-    /// A lease is as long as the election timeout of the followers, whose clocks may be faster.
-    LongLeases,
-    /// A snapshot has the data, but not the replies that detect duplicate requests.
-    SnapshotsWithoutRequests,
-    /// A command that is retried is applied again.
-    AppliesTwice,
-    /// Every message resets the election timer.
-    AlwaysPatient,
-    /// An entry is committed only when all nodes store it.
-    WaitsForAll,
-}
+data! {
+    /// What is wrong with a store.
+    #[derive(Copy, Eq)]
+    pub enum Flaw {
+        /// Nothing.
+        None,
+        /// A node votes for every candidate of a term.
+        VotesTwice,
+        /// A node's vote is not persistent, so it can vote again in the same term after a crash.
+        ForgetsVotes,
+        /// A node votes for candidates whose logs lack committed entries.
+        VotesForAnyLog,
+        /// Two of five nodes are taken for a majority.
+        SmallMajority,
+        /// An entry of an earlier term is committed as soon as a majority has it.
+        CountsEarlierTerms,
+        /// A leader answers reads at once, although there may be a newer leader.
+        ReadsAlone,
+        /// A lease is as long as the election timeout of the followers, whose clocks may be faster.
+        LongLeases,
+        /// A snapshot has the data, but not the replies that detect duplicate requests.
+        SnapshotsWithoutRequests,
+        /// A command that is retried is applied again.
+        AppliesTwice,
+        /// Every message resets the election timer.
+        AlwaysPatient,
+        /// An entry is committed only when all nodes store it.
+        WaitsForAll,
+    }
 
-#[derive(Clone, Debug)]
-pub struct Entry {
-    term: u64,
-    /// `None` in the no-op entry with which a leader begins its term.
-    command: Option<(Request, KeyValueCall)>,
-}
+    pub struct Entry {
+        term: u64,
+        /// `None` in the no-op entry with which a leader begins its term.
+        command: Option<(Request, KeyValueCall)>,
+    }
 
-/// The state machine, after the first entries of the log have been applied.
-#[derive(Clone, Debug, Default)]
-pub struct State {
-    /// The index of the last entry that was applied.
-    last_index: usize,
-    /// The term of that entry.
-    last_term: u64,
-    data: BTreeMap<u64, i64>,
-    replies: BTreeMap<Request, RegisterReply>,
-}
+    /// The state machine, after the first entries of the log have been applied.
+    #[derive(Default)]
+    pub struct State {
+        /// The index of the last entry that was applied.
+        last_index: usize,
+        /// The term of that entry.
+        last_term: u64,
+        data: BTreeMap<u64, i64>,
+        replies: BTreeMap<Request, RegisterReply>,
+    }
 
-#[derive(Clone, Debug)]
-pub enum Message {
-    RequestVote { term: u64, last: (u64, usize) },
-    Vote { term: u64 },
-    AppendEntries { term: u64, prev: (usize, u64), entries: Vec<Entry>, commit: usize, sent: f64 },
-    InstallSnapshot { term: u64, snapshot: State, sent: f64 },
-    Ack { term: u64, index: usize, sent: f64 },
-    Reject { term: u64, index: usize },
-    ClientRequest { request: Request, call: KeyValueCall },
-    ClientReply { request: Request, reply: RegisterReply },
-}
+    pub enum Message {
+        RequestVote { term: u64, last: (u64, usize) },
+        Vote { term: u64 },
+        AppendEntries { term: u64, prev: (usize, u64), entries: Vec<Entry>, commit: usize, sent: f64 },
+        InstallSnapshot { term: u64, snapshot: State, sent: f64 },
+        Ack { term: u64, index: usize, sent: f64 },
+        Reject { term: u64, index: usize },
+        ClientRequest { request: Request, call: KeyValueCall },
+        ClientReply { request: Request, reply: RegisterReply },
+        Tick,
+    }
 
-/// What the leader knows about a follower's log.
-#[derive(Clone, Copy, Debug, Default)]
-struct Progress {
-    /// The index of the entry before those that the leader sends next.
-    prev_index: usize,
-    match_index: usize,
-    /// When the leader sent the last message that the follower has acknowledged.
-    acked_at: f64,
-}
+    /// What the leader knows about a follower's log.
+    #[derive(Copy, Default)]
+    struct Progress {
+        /// The index of the entry before those that the leader sends next.
+        prev_index: usize,
+        match_index: usize,
+        /// When the leader sent the last message that the follower has acknowledged.
+        acked_at: f64,
+    }
 
-/// The store of one node.
-#[derive(Clone, Debug)]
-pub struct Store {
-    flaw: Flaw,
-    leases: bool,
-    snapshots: bool,
-    // Persistent state.
-    term: u64,
-    voted_for: Option<usize>,
-    snapshot: State,
-    /// The entries after the snapshot.
-    log: Vec<Entry>,
-    // Volatile state.
-    state: State,
-    commit_index: usize,
-    leader: Option<usize>,
-    votes: BTreeSet<usize>,
-    followers: Vec<Progress>,
-    pending: BTreeMap<Request, KeyValueCall>,
-    last_heartbeat: f64,
-    deadline: f64,
+    /// The store of one node.
+    pub struct Store {
+        flaw: Flaw,
+        leases: bool,
+        snapshots: bool,
+        // Persistent state.
+        term: u64,
+        voted_for: Option<usize>,
+        snapshot: State,
+        /// The entries after the snapshot.
+        log: Vec<Entry>,
+        // Volatile state.
+        state: State,
+        commit_index: usize,
+        leader: Option<usize>,
+        votes: BTreeSet<usize>,
+        followers: Vec<Progress>,
+        pending: BTreeMap<Request, KeyValueCall>,
+        last_heartbeat: f64,
+        deadline: f64,
+    }
 }
 
 /// In milliseconds, on a node's own clock.
@@ -102,8 +104,6 @@ const TICK: f64 = 20.0;
 const ELECTION_TIMEOUT: f64 = 150.0;
 /// No clock runs more than this many times as fast as another.
 const DRIFT: f64 = 1.5;
-
-type Out = Outbox<Store>;
 
 impl Store {
     /// A store that reads through its log and keeps all of it.
@@ -153,16 +153,16 @@ impl Store {
         (self.term_of(self.last_index()).unwrap_or(0), self.last_index())
     }
 
-    fn majority(&self, out: &Out) -> usize {
-        out.majority() - usize::from(self.flaw == Flaw::SmallMajority)
+    fn majority(&self, cx: &Context<Self>) -> usize {
+        cx.majority() - usize::from(self.flaw == Flaw::SmallMajority)
     }
 
-    fn is_leader(&self, out: &Out) -> bool {
-        self.leader == Some(out.node())
+    fn is_leader(&self, cx: &Context<Self>) -> bool {
+        self.leader == Some(cx.node())
     }
 
-    fn reset_election_timer(&mut self, out: &mut Out) {
-        self.deadline = out.now() + ELECTION_TIMEOUT * (1.0 + out.random().uniform());
+    fn reset_election_timer(&mut self, cx: &mut Context<Self>) {
+        self.deadline = cx.now() + ELECTION_TIMEOUT * (1.0 + cx.choose(1_000) as f64 / 1_000.0);
     }
 
     fn begin_term(&mut self, term: u64) {
@@ -170,63 +170,63 @@ impl Store {
         self.votes.clear();
     }
 
-    fn start_election(&mut self, out: &mut Out) {
+    fn start_election(&mut self, cx: &mut Context<Self>) {
         self.begin_term(self.term + 1);
-        self.voted_for = Some(out.node());
-        self.reset_election_timer(out);
-        self.record_vote(out.node(), out);
-        out.broadcast(Message::RequestVote { term: self.term, last: self.last_position() });
+        self.voted_for = Some(cx.node());
+        self.reset_election_timer(cx);
+        self.record_vote(cx.node(), cx);
+        cx.broadcast(Message::RequestVote { term: self.term, last: self.last_position() });
     }
 
-    fn record_vote(&mut self, from: usize, out: &mut Out) {
+    fn record_vote(&mut self, from: usize, cx: &mut Context<Self>) {
         self.votes.insert(from);
-        if self.votes.len() < self.majority(out) || self.leader.is_some() {
+        if self.votes.len() < self.majority(cx) || self.leader.is_some() {
             return;
         }
-        self.leader = Some(out.node());
+        self.leader = Some(cx.node());
         self.followers =
-            vec![Progress { prev_index: self.last_index(), ..Progress::default() }; out.nodes()];
+            vec![Progress { prev_index: self.last_index(), ..Progress::default() }; cx.nodes()];
         if self.leases {
             self.log.push(Entry { term: self.term, command: None });
         }
-        self.replicate_to_all(out);
+        self.replicate_to_all(cx);
     }
 
-    fn replicate_to_all(&mut self, out: &mut Out) {
-        let node = out.node();
-        (0..out.nodes()).filter(|to| *to != node).for_each(|to| self.replicate_to(to, out));
+    fn replicate_to_all(&mut self, cx: &mut Context<Self>) {
+        let node = cx.node();
+        (0..cx.nodes()).filter(|to| *to != node).for_each(|to| self.replicate_to(to, cx));
     }
 
-    fn replicate_to(&mut self, to: usize, out: &mut Out) {
-        let (term, sent, commit) = (self.term, out.now(), self.commit_index);
+    fn replicate_to(&mut self, to: usize, cx: &mut Context<Self>) {
+        let (term, sent, commit) = (self.term, cx.now(), self.commit_index);
         let prev_index = self.followers[to].prev_index;
         let Some(prev_term) = self.term_of(prev_index) else {
-            return out.send(
+            return cx.send(
                 to,
                 Message::InstallSnapshot { term, snapshot: self.snapshot.clone(), sent },
             );
         };
         let entries = self.log[prev_index - self.snapshot.last_index..].to_vec();
-        out.send(
+        cx.send(
             to,
             Message::AppendEntries { term, prev: (prev_index, prev_term), entries, commit, sent },
         );
     }
 
-    fn advance_commit_index(&mut self, out: &mut Out) {
+    fn advance_commit_index(&mut self, cx: &mut Context<Self>) {
         let mut matched: Vec<usize> = self.followers.iter().map(|it| it.match_index).collect();
-        matched[out.node()] = self.last_index();
+        matched[cx.node()] = self.last_index();
         matched.sort_unstable();
-        let needed = if self.flaw == Flaw::WaitsForAll { out.nodes() } else { self.majority(out) };
-        let index = matched[out.nodes() - needed];
+        let needed = if self.flaw == Flaw::WaitsForAll { cx.nodes() } else { self.majority(cx) };
+        let index = matched[cx.nodes() - needed];
         let is_current_term = self.term_of(index) == Some(self.term);
         if index > self.commit_index && (is_current_term || self.flaw == Flaw::CountsEarlierTerms) {
             self.commit_index = index;
-            self.apply_committed(out);
+            self.apply_committed(cx);
         }
     }
 
-    fn apply_committed(&mut self, out: &mut Out) {
+    fn apply_committed(&mut self, cx: &mut Context<Self>) {
         while self.state.last_index < self.commit_index {
             let offset = self.state.last_index - self.snapshot.last_index;
             let Some(entry) = self.log.get(offset).cloned() else { return };
@@ -238,7 +238,7 @@ impl Store {
                     None => self.execute(call),
                 };
                 self.state.replies.insert(request, reply);
-                self.reply(request, reply, out);
+                self.reply(request, reply, cx);
             }
         }
         if self.snapshots && self.state.last_index >= self.snapshot.last_index + 20 {
@@ -262,23 +262,23 @@ impl Store {
     }
 
     /// A request is pending only on the node that its client called.
-    fn reply(&mut self, request: Request, reply: RegisterReply, out: &mut Out) {
+    fn reply(&mut self, request: Request, reply: RegisterReply, cx: &mut Context<Self>) {
         if self.pending.remove(&request).is_some() {
-            out.reply(request, reply);
+            cx.reply(request, reply);
         }
     }
 
-    fn may_read_locally(&self, out: &Out) -> bool {
+    fn may_read_locally(&self, cx: &mut Context<Self>) -> bool {
         let lease = match self.flaw {
             Flaw::ReadsAlone => return true,
             Flaw::LongLeases => ELECTION_TIMEOUT,
             _ => ELECTION_TIMEOUT / DRIFT,
         };
         let mut acked_at: Vec<f64> = self.followers.iter().map(|it| it.acked_at).collect();
-        acked_at[out.node()] = out.now();
+        acked_at[cx.node()] = cx.now();
         acked_at.sort_by(f64::total_cmp);
-        let since = acked_at[out.nodes() - out.majority()];
-        self.leases && self.state.last_term == self.term && out.now() < since + lease
+        let since = acked_at[cx.nodes() - cx.majority()];
+        self.leases && self.state.last_term == self.term && cx.now() < since + lease
     }
 
     /// The leader handles a client's request, which may be a retry.
@@ -287,16 +287,16 @@ impl Store {
         from: usize,
         request: Request,
         call: KeyValueCall,
-        out: &mut Out,
+        cx: &mut Context<Self>,
     ) {
-        if !self.is_leader(out) {
+        if !self.is_leader(cx) {
             return;
         }
-        if call.call == RegisterCall::Read && self.may_read_locally(out) {
+        if call.call == RegisterCall::Read && self.may_read_locally(cx) {
             let reply = self.execute(call);
-            return match from == out.node() {
-                true => self.reply(request, reply, out),
-                false => out.send(from, Message::ClientReply { request, reply }),
+            return match from == cx.node() {
+                true => self.reply(request, reply, cx),
+                false => cx.send(from, Message::ClientReply { request, reply }),
             };
         }
         let is_same_request =
@@ -306,73 +306,77 @@ impl Store {
             self.state.replies.contains_key(&request) || unapplied.into_iter().any(is_same_request);
         if !is_duplicate || self.flaw == Flaw::AppliesTwice {
             self.log.push(Entry { term: self.term, command: Some((request, call)) });
-            self.replicate_to_all(out);
-            self.advance_commit_index(out);
+            self.replicate_to_all(cx);
+            self.advance_commit_index(cx);
         }
     }
 
-    fn forward_request(&mut self, request: Request, call: KeyValueCall, out: &mut Out) {
+    fn forward_request(&mut self, request: Request, call: KeyValueCall, cx: &mut Context<Self>) {
         match self.leader {
-            Some(leader) if leader == out.node() => {
-                self.handle_client_request(leader, request, call, out);
+            Some(leader) if leader == cx.node() => {
+                self.handle_client_request(leader, request, call, cx);
             }
-            Some(leader) => out.send(leader, Message::ClientRequest { request, call }),
+            Some(leader) => cx.send(leader, Message::ClientRequest { request, call }),
             None => {}
         }
     }
 
+    fn tick(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer(Message::Tick, TICK);
+        if self.is_leader(cx) {
+            self.replicate_to_all(cx);
+        } else if cx.now() > self.deadline {
+            self.start_election(cx);
+        } else if !self.votes.is_empty() && self.leader.is_none() {
+            cx.broadcast(Message::RequestVote { term: self.term, last: self.last_position() });
+        }
+        for (request, call) in self.pending.clone() {
+            self.forward_request(request, call, cx);
+        }
+    }
+
     /// A message from the leader of the current term has arrived.
-    fn accept_leader(&mut self, from: usize, out: &mut Out) {
-        (self.leader, self.last_heartbeat) = (Some(from), out.now());
-        self.reset_election_timer(out);
+    fn accept_leader(&mut self, from: usize, cx: &mut Context<Self>) {
+        (self.leader, self.last_heartbeat) = (Some(from), cx.now());
+        self.reset_election_timer(cx);
     }
 }
 
-impl Replica for Store {
+impl Actor for Store {
     type Object = KeyValueSpec;
     type Message = Message;
 
-    fn start(&mut self, out: &mut Out) {
-        self.reset_election_timer(out);
-        out.set_timer(TICK, 0);
+    fn has_stable_storage(&self) -> bool {
+        true
     }
 
-    fn restart(&mut self, out: &mut Out) {
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        self.reset_election_timer(cx);
+        cx.set_timer(Message::Tick, TICK);
+    }
+
+    fn on_restart(&mut self, cx: &mut Context<Self>) {
         let Self { flaw, leases, snapshots, term, voted_for, .. } = *self;
         let (snapshot, log) = (self.snapshot.clone(), std::mem::take(&mut self.log));
         let (state, commit_index) = (snapshot.clone(), snapshot.last_index);
         let voted_for = voted_for.filter(|_| flaw != Flaw::ForgetsVotes);
         let new = Self { leases, snapshots, term, voted_for, snapshot, log, ..Self::new(flaw) };
-        *self = Self { state, commit_index, last_heartbeat: out.now(), ..new };
-        self.start(out);
+        *self = Self { state, commit_index, last_heartbeat: cx.now(), ..new };
+        self.on_start(cx);
     }
 
-    fn call(&mut self, request: Request, call: KeyValueCall, out: &mut Out) {
+    fn on_request(&mut self, request: Request, call: KeyValueCall, cx: &mut Context<Self>) {
         if let RegisterCall::CompareAndSet(..) = call.call {
-            return out.refuse(request);
+            return cx.refuse(request);
         }
         self.pending.insert(request, call);
-        self.forward_request(request, call, out);
+        self.forward_request(request, call, cx);
     }
 
-    fn timer(&mut self, _: u64, out: &mut Out) {
-        out.set_timer(TICK, 0);
-        if self.is_leader(out) {
-            self.replicate_to_all(out);
-        } else if out.now() > self.deadline {
-            self.start_election(out);
-        } else if !self.votes.is_empty() && self.leader.is_none() {
-            out.broadcast(Message::RequestVote { term: self.term, last: self.last_position() });
-        }
-        for (request, call) in self.pending.clone() {
-            self.forward_request(request, call, out);
-        }
-    }
-
-    fn message(&mut self, from: usize, message: Message, out: &mut Out) {
+    fn on_message(&mut self, from: usize, message: Message, cx: &mut Context<Self>) {
         if let Message::RequestVote { .. } = message
             && self.leases
-            && (self.is_leader(out) || out.now() < self.last_heartbeat + ELECTION_TIMEOUT)
+            && (self.is_leader(cx) || cx.now() < self.last_heartbeat + ELECTION_TIMEOUT)
         {
             return;
         }
@@ -390,13 +394,13 @@ impl Replica for Store {
                     message,
                     Message::Reject { .. } | Message::Ack { .. } | Message::Vote { .. }
                 ) {
-                    out.send(from, Message::Reject { term: self.term, index: 0 });
+                    cx.send(from, Message::Reject { term: self.term, index: 0 });
                 }
                 return;
             }
         }
-        if self.flaw == Flaw::AlwaysPatient {
-            self.reset_election_timer(out);
+        if self.flaw == Flaw::AlwaysPatient && message != Message::Tick {
+            self.reset_election_timer(cx);
         }
         match message {
             Message::RequestVote { term, last } => {
@@ -405,11 +409,11 @@ impl Replica for Store {
                     last >= self.last_position() || self.flaw == Flaw::VotesForAnyLog;
                 if is_up_to_date && (can_vote || self.flaw == Flaw::VotesTwice) {
                     self.voted_for = Some(from);
-                    self.reset_election_timer(out);
-                    out.send(from, Message::Vote { term });
+                    self.reset_election_timer(cx);
+                    cx.send(from, Message::Vote { term });
                 }
             }
-            Message::Vote { .. } => self.record_vote(from, out),
+            Message::Vote { .. } => self.record_vote(from, cx),
             Message::AppendEntries {
                 term,
                 prev: (prev_index, prev_term),
@@ -417,11 +421,11 @@ impl Replica for Store {
                 commit,
                 sent,
             } => {
-                self.accept_leader(from, out);
+                self.accept_leader(from, cx);
                 let compacted = self.snapshot.last_index;
                 if prev_index >= compacted && self.term_of(prev_index) != Some(prev_term) {
                     let index = self.last_index().min(prev_index - 1).max(compacted);
-                    return out.send(from, Message::Reject { term, index });
+                    return cx.send(from, Message::Reject { term, index });
                 }
                 let match_index = prev_index + entries.len();
                 for (index, entry) in (prev_index + 1..).zip(entries).filter(|it| it.0 > compacted)
@@ -432,15 +436,15 @@ impl Replica for Store {
                     }
                 }
                 self.commit_index = self.commit_index.max(commit.min(match_index));
-                self.apply_committed(out);
-                out.send(from, Message::Ack { term, index: match_index, sent });
+                self.apply_committed(cx);
+                cx.send(from, Message::Ack { term, index: match_index, sent });
             }
             Message::InstallSnapshot { term, snapshot, sent } => {
-                self.accept_leader(from, out);
+                self.accept_leader(from, cx);
                 let index = snapshot.last_index;
                 if index > self.state.last_index {
                     for (request, reply) in &snapshot.replies {
-                        self.reply(*request, *reply, out);
+                        self.reply(*request, *reply, cx);
                     }
                     // Entries after the snapshot stay: the leader may know that they are here.
                     match self.term_of(index) == Some(snapshot.last_term) {
@@ -449,30 +453,31 @@ impl Replica for Store {
                     }
                     self.commit_index = self.commit_index.max(index);
                     (self.state, self.snapshot) = (snapshot.clone(), snapshot);
-                    self.apply_committed(out);
+                    self.apply_committed(cx);
                 }
-                out.send(from, Message::Ack { term, index, sent });
+                cx.send(from, Message::Ack { term, index, sent });
             }
             Message::Ack { index, sent, .. } => {
-                if !self.is_leader(out) {
+                if !self.is_leader(cx) {
                     return;
                 }
                 let follower = &mut self.followers[from];
                 follower.match_index = follower.match_index.max(index);
                 follower.prev_index = follower.match_index;
                 follower.acked_at = follower.acked_at.max(sent);
-                self.advance_commit_index(out);
+                self.advance_commit_index(cx);
             }
             Message::Reject { index, .. } => {
-                if self.is_leader(out) {
+                if self.is_leader(cx) {
                     self.followers[from].prev_index = index.max(self.followers[from].match_index);
-                    self.replicate_to(from, out);
+                    self.replicate_to(from, cx);
                 }
             }
             Message::ClientRequest { request, call } => {
-                self.handle_client_request(from, request, call, out);
+                self.handle_client_request(from, request, call, cx);
             }
-            Message::ClientReply { request, reply } => self.reply(request, reply, out),
+            Message::ClientReply { request, reply } => self.reply(request, reply, cx),
+Message::Tick => self.tick(cx),
         }
     }
 }

@@ -1,9 +1,11 @@
 //! Every broken variant of every protocol is caught: on the simulated cluster within 1,000 seeds, by
-//! a run that is repeated from its seed and becomes as short as can be; and, where a model is small
+//! a run that is repeated from its seed; and, where a model is small
 //! enough, by going through all states, with the shortest way there is.
 
-use pillars_tools::cluster::{Replica, Scenario, Schedule};
-use pillars_tools::fuzz::{Nemesis, fuzz, shrink, wrong};
+use crate::seeds::{first_failure, system_for, wrong};
+use pillars_tools::actor::Actor;
+use pillars_tools::cluster::Scenario;
+use pillars_tools::fuzz::Nemesis;
 use pillars_tools::model_check::{Model, ModelChecker, Verdict};
 use pillars_truth::agreement::{BenOr, Voters, Voting};
 use pillars_truth::byzantine::{ByzantineFault, OralMessages, Pbft};
@@ -11,49 +13,26 @@ use pillars_truth::paxos::{MultiPaxos, Paxos, PaxosFlaw};
 use pillars_truth::raft::{FaultSchedule, RaftFlaw, RaftSpec, RaftState};
 use std::collections::HashSet;
 
-/// Caught within a thousand seeds, by what it is to break; repeated from its seed; shortened.
-fn caught<R: Replica>(
+/// Caught within a thousand seeds, by what it is to break, and repeated from its seed.
+fn caught<R: Actor>(
     name: &str,
     scenario: impl Fn(u64) -> Scenario + Sync,
     replica: impl Fn(usize) -> R + Sync,
     breaks: &str,
 ) {
-    let found = fuzz(&scenario, &replica, 0..1_000);
+    let found = first_failure(&scenario, &replica, 0..1_000);
     let found = found.unwrap_or_else(|| panic!("{name}: not caught in 1,000 seeds"));
     assert!(found.what.starts_with(breaks), "{name}: {}", found.what);
     // The seed is all that it takes.
-    let before = scenario(found.seed).seed(found.seed).run(&replica, 0);
-    assert_eq!(wrong(&before).as_ref(), Some(&found.what), "{name}");
-    // The whole schedule is the run.
-    let whole = Schedule::of(&found.scenario, &replica, 0);
-    let same = whole.run(&replica);
-    assert_eq!((&same.history, &same.broken), (&before.history, &before.broken), "{name}");
-    assert_eq!(same.messages.1, before.messages.1, "{name}");
+    let scenario = scenario(found.seed).seed(found.seed);
+    let (again, drawn) = system_for(&scenario, replica).trace(&scenario, 0);
+    assert_eq!(wrong(&again).as_ref(), Some(&found.what), "{name}");
 
-    let fails = |it: &_| wrong(it).is_some_and(|what| what.starts_with(breaks));
-    let shrunk = shrink(&found.scenario, &replica, 0, fails);
-    assert!(fails(&shrunk.scenario.run(&replica, shrunk.run)), "{name}");
-    let (after, drawn) = shrunk.schedule.trace(&replica);
-    assert!(fails(&after), "{name}");
-    assert!(shrunk.schedule.len() <= whole.len(), "{name}: {:?}", shrunk.schedule);
-    assert!(after.messages.1 <= before.messages.1, "{name}: {:?}", after.messages);
-    // Nothing is left in it that it could do without.
-    for place in 0..shrunk.schedule.len() {
-        let less = shrunk.schedule.without(place..place + 1).run(&replica);
-        assert!(!fails(&less), "{name}: step {place} of {:?} is not needed", shrunk.schedule);
-    }
     let arrived = drawn.messages.iter().filter(|it| it.arrived.is_some()).count();
-    assert_eq!(arrived as u64, after.messages.1, "{name}");
+    assert_eq!(arrived as u64, again.messages.1, "{name}");
     let is_marked = drawn.events.iter().any(|event| event.is_marked);
-    assert_eq!(is_marked, after.broken.is_some(), "{name}");
-    println!(
-        "{name}: seed {}: {}\n    {} steps, in the end {:?}; {} runs",
-        found.seed,
-        found.what,
-        whole.len(),
-        shrunk.schedule,
-        shrunk.tried
-    );
+    assert_eq!(is_marked, again.broken.is_some(), "{name}");
+    println!("{name}: seed {}: {}", found.seed, found.what);
 }
 
 #[test]
@@ -82,7 +61,7 @@ fn paxos() {
     for flaw in PaxosFlaw::ALL {
         let name = format!("Paxos, {flaw:?}");
         caught(&name, |_| flaw.trap(), |node| Paxos::new(node).flaw(flaw), "agreement");
-        assert!(fuzz(|_| flaw.trap(), Paxos::new, 0..200).is_none(), "{name}: a sound one is not");
+        assert!(first_failure(|_| flaw.trap(), Paxos::new, 0..200).is_none(), "{name}: a sound one is not");
     }
     let four = |seed| Nemesis::new(4).until(40.0).run(seed).think(2.0);
     caught("Paxos, half of four", four, |node| Paxos::new(node).quorums(2, 2), "agreement");
@@ -97,7 +76,7 @@ fn multi_paxos() {
     for flaw in PaxosFlaw::ALL {
         let name = format!("multi-Paxos, {flaw:?}");
         caught(&name, |_| flaw.log_trap(), |node| hasty(node).flaw(flaw), "agreement");
-        assert!(fuzz(|_| flaw.log_trap(), hasty, 0..200).is_none(), "{name}: a sound one is not");
+        assert!(first_failure(|_| flaw.log_trap(), hasty, 0..200).is_none(), "{name}: a sound one is not");
     }
     let four = |seed| Nemesis::new(4).until(300.0).run(seed);
     caught("multi-Paxos, half of four", four, |node| hasty(node).quorums(2, 2), "agreement");

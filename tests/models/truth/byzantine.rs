@@ -4,6 +4,8 @@ use crate::availability;
 use crate::precision::Precision as _;
 use crate::said::each_says;
 use pillars_core::sim::{Distribution, Rng, replicate};
+use crate::seeds::system_for;
+use pillars_tools::actor::System;
 use pillars_tools::cluster::{Scenario, ScenarioResults};
 use pillars_tools::consistency::{ConsistencyChecker, KeyValueSpec};
 use pillars_truth::byzantine::{
@@ -64,12 +66,12 @@ fn calm(nodes: usize) -> Scenario {
 #[test]
 fn a_request_takes_as_many_messages_and_as_long_as_it_should() {
     for nodes in [4, 7, 10, 13] {
-        let run = calm(nodes).clients(1).run(Pbft::new, 1);
+        let run = System::of(nodes, Pbft::new).outcome(&calm(nodes).clients(1), 1);
         let requests = run.history.len() as u64;
         assert!(requests > 5);
         let replies = nodes as u64 - 1;
         assert_eq!(run.messages.0, requests * (pbft_messages(nodes) as u64 + replies), "{nodes}");
-        let all = calm(nodes).run(Pbft::new, 1);
+        let all = System::of(nodes, Pbft::new).outcome(&calm(nodes), 1);
         for (operation, asked) in all.history.operations().iter().zip(&all.asked) {
             let took = operation.ended - operation.invoked;
             let wanted = if asked.node == 0 { 20.0 } else { 25.0 };
@@ -155,7 +157,7 @@ fn nemesis(nodes: usize, seed: u64) -> Scenario {
 
 /// The property that does not hold, or else whether the history is linearizable.
 fn judged(scenario: &Scenario, replica: impl Fn(usize) -> Pbft) -> Result<(), String> {
-    let run = scenario.run(replica, 0);
+    let run = system_for(scenario, replica).outcome(scenario, 0);
     if let Some(broken) = run.broken {
         return Err(format!("{}: {}", broken.property, broken.what));
     }

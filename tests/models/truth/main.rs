@@ -4,6 +4,8 @@
 mod precision;
 #[path = "../said.rs"]
 mod said;
+#[path = "../seeds.rs"]
+mod seeds;
 
 mod agreement;
 mod availability;

@@ -5,7 +5,10 @@ use crate::availability;
 use crate::precision::Precision as _;
 use crate::said::each_says;
 use pillars_core::sim::{Distribution, Estimate, Rng, replicate};
-use pillars_tools::cluster::{Property, Replica, Scenario};
+use crate::seeds::system_for;
+use pillars_tools::actor::{Actor, Context, NoClients, Property, System};
+use pillars_tools::cluster::Scenario;
+use pillars_tools::data;
 use pillars_tools::consistency::{ConsistencyChecker, KeyValueCall};
 use pillars_truth::paxos::{
     Agreement, Command, Decides, MultiPaxos, Paxos, PaxosFlaw, ReplicatedLog, SlotAgreement,
@@ -56,8 +59,8 @@ fn nemesis(nodes: usize, length: f64, seed: u64) -> Scenario {
 }
 
 /// What is wrong with a run: a property that does not hold, or a history that no object allows.
-fn wrong<R: Replica>(scenario: &Scenario, replica: impl Fn(usize) -> R) -> Option<String> {
-    let run = scenario.run(replica, 0);
+fn wrong<R: Actor>(scenario: &Scenario, replica: impl Fn(usize) -> R) -> Option<String> {
+    let run = system_for(scenario, replica).outcome(scenario, 0);
     if let Some(broken) = run.broken {
         return Some(format!("{}: {}", broken.property, broken.what));
     }
@@ -65,7 +68,7 @@ fn wrong<R: Replica>(scenario: &Scenario, replica: impl Fn(usize) -> R) -> Optio
     verdict.is_violation().then(|| "the history is not linearizable".to_owned())
 }
 
-fn holds<R: Replica>(
+fn holds<R: Actor>(
     name: &str,
     scenario: impl Fn(u64) -> Scenario + Sync,
     replica: impl Fn(usize) -> R + Sync,
@@ -77,7 +80,7 @@ fn holds<R: Replica>(
 }
 
 /// Caught within a thousand seeds; returns the property.
-fn caught<R: Replica>(
+fn caught<R: Actor>(
     name: &str,
     scenario: impl Fn(u64) -> Scenario + Sync,
     replica: impl Fn(usize) -> R + Sync,
@@ -202,7 +205,7 @@ fn a_command_costs_a_round_trip() {
     for nodes in [3, 5, 7] {
         let quiet = |node| MultiPaxos::new(node).timing(1e5, 2e5);
         let scenario = constant(nodes).think(300.0).until(5_000.0);
-        let run = scenario.run(quiet, 1);
+        let run = System::of(nodes, quiet).outcome(&scenario, 1);
         let mut messages = 3 * (nodes - 1);
         for (operation, asked) in run.history.operations().iter().zip(&run.asked) {
             let took = operation.ended - operation.invoked;
@@ -214,10 +217,10 @@ fn a_command_costs_a_round_trip() {
     }
     // By chance, and with flexible quorums: what counts is the quorum of phase 2.
     for (nodes, quorums) in [(3, (2, 2)), (5, (3, 3)), (5, (4, 2)), (7, (4, 4)), (7, (6, 2))] {
-        let quiet = |node| MultiPaxos::new(node).quorums(quorums.0, quorums.1).timing(1e5, 2e5);
+        let quiet = move |node| MultiPaxos::new(node).quorums(quorums.0, quorums.1).timing(1e5, 2e5);
         let scenario = Scenario::nodes(nodes).clients(1).until(20_000.0);
         let means = replicate(20, |run| {
-            let run = scenario.run(quiet, run);
+            let run = System::of(nodes, quiet).outcome(&scenario, run);
             let took = run.history.operations().iter().map(|it| it.ended - it.invoked);
             let took: Vec<f64> = took.skip(5).collect();
             took.iter().sum::<f64>() / took.len() as f64
@@ -250,7 +253,10 @@ fn flexible_quorums_trade_elections_for_commands() {
     assert!(majority > 0.5 && flexible < 0.2, "{majority} {flexible}");
 }
 
-struct Fake(Option<i64>, Option<i64>);
+data! {
+    /// What a node proposes, what it has decided, and what it decides when its timer fires.
+    struct Fake(Option<i64>, Option<i64>, i64);
+}
 
 impl Decides for Fake {
     fn proposes(&self) -> Option<i64> {
@@ -262,23 +268,49 @@ impl Decides for Fake {
     }
 }
 
-#[test]
-fn properties_see_what_contradicts_them() {
-    let mut agreement = Agreement::default();
-    let mut states = [Fake(Some(1), Some(1)), Fake(Some(2), None)];
-    assert_eq!(agreement.check(0, &states), Ok(()));
-    assert_eq!(agreement.check(1, &states), Ok(()));
-    states[1].1 = Some(2);
-    assert!(agreement.check(1, &states).unwrap_err().contains("node 0 decided 1"));
-    // Nobody changes his mind.
-    states[0].1 = Some(3);
-    assert!(agreement.check(0, &states).is_err());
-    let mut validity = Validity::default();
-    assert_eq!(validity.check(1, &states), Ok(()));
-    assert!(validity.check(0, &states).unwrap_err().contains("but no client proposed it"));
+impl Actor for Fake {
+    type Object = NoClients;
+    type Message = ();
+
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer((), 1.0);
+    }
+
+    fn on_message(&mut self, _: usize, (): (), _: &mut Context<Self>) {
+        self.1 = Some(self.2);
+    }
+
+    fn properties() -> Vec<Property<Self>> {
+        vec![Validity::property(), Agreement::property()]
+    }
 }
 
-struct FakeLog(BTreeMap<u64, Command>, Vec<(usize, KeyValueCall)>, bool);
+#[test]
+fn properties_see_what_contradicts_them() {
+    let violation = |node: usize, decides: i64| {
+        let fakes = [Fake(Some(1), Some(1), decides), Fake(Some(2), None, decides)];
+        let system = System::of(2, move |node| fakes[node].clone());
+        system.replay(&format!("node {node} times out: ()")).broken().map(|it| it.what.clone())
+    };
+    assert_eq!(violation(1, 1), None);
+    assert!(violation(1, 2).unwrap().contains("node 0 decided 1"));
+    // Nobody changes his mind.
+    assert!(violation(0, 2).is_some());
+    assert!(violation(1, 3).unwrap().contains("but no client proposed it"));
+}
+
+data! { struct FakeLog(BTreeMap<u64, Command>, Vec<(usize, KeyValueCall)>, bool); }
+
+impl Actor for FakeLog {
+    type Object = NoClients;
+    type Message = ();
+
+    fn on_message(&mut self, _: usize, (): (), _: &mut Context<Self>) {}
+
+    fn properties() -> Vec<Property<Self>> {
+        vec![SlotAgreement::property(), SlotValidity::property()]
+    }
+}
 
 impl ReplicatedLog for FakeLog {
     fn log(&self) -> &BTreeMap<u64, Command> {
@@ -318,23 +350,17 @@ fn properties_of_logs_see_what_contradicts_them() {
     ];
     for (at, (zero, one, is_honest, holds)) in cases.into_iter().enumerate() {
         let replicas = [log(&zero, true), log(&one, is_honest)];
-        let (mut agreement, mut validity) = (SlotAgreement::default(), SlotValidity::default());
-        let both = (0..2).map(|node| agreement.check(node, &replicas).is_ok()).collect::<Vec<_>>();
-        let valid = (0..2).map(|node| validity.check(node, &replicas).is_ok()).collect::<Vec<_>>();
-        assert_eq!((both, valid), (vec![true, holds[0]], vec![true, holds[1]]), "case {at}");
+        let run = System::of(2, move |node| replicas[node].clone()).replay("");
+        let violates = |name| run.broken().is_some_and(|it| it.property.starts_with(name));
+        assert_eq!([!violates("agreement"), !violates("validity")], holds, "case {at}");
     }
 }
 
 #[test]
 fn a_counterexample_is_drawn() {
-    let found = (0..1_000).find(|seed| {
-        three(*seed)
-            .run(|node| Paxos::new(node).flaw(PaxosFlaw::IgnoresAccepted), 0)
-            .broken
-            .is_some()
-    });
-    let replica = |node| Paxos::new(node).flaw(PaxosFlaw::IgnoresAccepted);
-    let (outcome, drawn) = three(found.unwrap()).trace(replica, 0);
+    let flawed = System::of(3, |node| Paxos::new(node).flaw(PaxosFlaw::IgnoresAccepted));
+    let found = (0..1_000).find(|seed| flawed.outcome(&three(*seed), 0).broken.is_some());
+    let (outcome, drawn) = flawed.trace(&three(found.unwrap()), 0);
     assert!(outcome.broken.is_some());
     let marked: Vec<_> = drawn.events.iter().filter(|event| event.is_marked).collect();
     assert_eq!(marked.len(), 1);
@@ -355,7 +381,7 @@ fn what_makes_no_sense_is_told_in_a_sentence() {
         (
             Box::new(|| {
                 let hasty = |node| Paxos::new(node).patience(1.0).without_back_off();
-                drop(constant(3).steps(10_000).until(1e6).run(hasty, 0));
+                drop(System::of(3, hasty).outcome(&constant(3).steps(10_000).until(1e6), 0));
             }),
             "the patience of a proposer is 1 ms, but a message and its answer take 10 ms",
         ),

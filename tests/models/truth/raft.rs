@@ -4,8 +4,10 @@
 use crate::availability;
 use crate::said::each_says;
 use pillars_core::sim::Distribution;
+use crate::seeds::{first_failure, wrong};
+use pillars_tools::actor::System;
 use pillars_tools::cluster::Scenario;
-use pillars_tools::fuzz::{Nemesis, fuzz, shrink, wrong};
+use pillars_tools::fuzz::Nemesis;
 use pillars_truth::raft::{FaultSchedule, Raft};
 
 /// How many seeds there are: `SEEDS=10000` for the whole.
@@ -17,7 +19,7 @@ fn seeds() -> u64 {
 type Variant = (&'static str, fn(usize) -> Raft);
 
 /// Every sound variant.
-const SOUND: [Variant; 8] = [
+const SOUND: [Variant; 12] = [
     ("plain", Raft::new),
     ("pre-vote", |node| Raft::new(node).pre_vote()),
     ("confirmed reads", |node| Raft::new(node).confirmed_reads()),
@@ -29,6 +31,13 @@ const SOUND: [Variant; 8] = [
         let raft = Raft::new(node).pre_vote().leases(1.05).snapshots(5).timeouts(50.0, 100.0);
         raft.heartbeat(15.0).batch(3)
     }),
+    ("on a disk", |node| Raft::new(node).on_disk()),
+    ("on a disk, with snapshots", |node| Raft::new(node).on_disk().snapshots(7)),
+    ("on a disk, with confirmed reads", |node| Raft::new(node).on_disk().confirmed_reads()),
+    ("all, on a disk", |node| {
+        let raft = Raft::new(node).pre_vote().leases(1.05).snapshots(5).timeouts(50.0, 100.0);
+        raft.heartbeat(15.0).batch(3).on_disk()
+    }),
 ];
 
 /// No property is broken and every history is linearizable: seed by seed another schedule of
@@ -38,7 +47,7 @@ fn sound_variants_survive_every_nemesis() {
     for (nodes, share) in [(5, 1), (3, 4), (4, 4)] {
         let nemesis = Nemesis::new(nodes);
         for (name, replica) in SOUND {
-            let found = fuzz(|seed| nemesis.run(seed), replica, 0..seeds().div_ceil(share));
+            let found = first_failure(|seed| nemesis.run(seed), replica, 0..seeds().div_ceil(share));
             assert!(found.is_none(), "{name}, {nodes} nodes: {found:#?}");
         }
     }
@@ -52,7 +61,7 @@ fn members_change_under_every_nemesis() {
         let raft = raft.change_members(250.0, &[2, 3, 4]).change_members(500.0, &[0, 1, 2, 3, 4]);
         raft.change_members(750.0, &[1])
     };
-    let found = fuzz(|seed| Nemesis::new(5).run(seed), changing, 0..seeds());
+    let found = first_failure(|seed| Nemesis::new(5).run(seed), changing, 0..seeds());
     assert!(found.is_none(), "{found:#?}");
     // Left alone, the change is complete and clients are served on.
     let survey = Scenario::nodes(5).survey(changing, 20);
@@ -114,10 +123,10 @@ fn nobody_votes_who_hears_from_a_leader() {
 fn every_mistake_is_found_by_its_trap() {
     for trap in FaultSchedule::all() {
         let scenario = |_| trap.scenario.clone();
-        let found = fuzz(scenario, trap.broken, 0..1_000);
+        let found = first_failure(scenario, trap.broken, 0..1_000);
         let found = found.unwrap_or_else(|| panic!("not found: {}", trap.name));
         println!("{}: seed {}: {}", trap.name, found.seed, found.what);
-        let control = fuzz(scenario, trap.sound, 0..seeds());
+        let control = first_failure(scenario, trap.sound, 0..seeds());
         assert!(control.is_none(), "{}: {control:#?}", trap.name);
     }
 }
@@ -126,7 +135,7 @@ fn every_mistake_is_found_by_its_trap() {
 #[test]
 fn mistakes_break_what_the_thesis_says_they_break() {
     let what =
-        |trap: &FaultSchedule| fuzz(|_| trap.scenario.clone(), trap.broken, 0..1_000).unwrap().what;
+        |trap: &FaultSchedule| first_failure(|_| trap.scenario.clone(), trap.broken, 0..1_000).unwrap().what;
     for (trap, broken) in [
         (FaultSchedule::earlier_terms(), "leader completeness"),
         (FaultSchedule::short_quorums(), "leader completeness"),
@@ -150,32 +159,22 @@ fn clients_see_the_mistakes() {
         FaultSchedule::short_quorums(),
         FaultSchedule::changed_at_once(),
     ] {
-        let found = fuzz(|_| trap.scenario.clone().unwatched(), trap.broken, 0..1_000);
+        let found = first_failure(|_| trap.scenario.clone().unwatched(), trap.broken, 0..1_000);
         let found = found.unwrap_or_else(|| panic!("not found: {}", trap.name));
         assert!(found.what.starts_with("not linearizable"), "{}: {}", trap.name, found.what);
     }
 }
 
-/// A counterexample shrinks, is as small the second time, and replays from its number.
+/// A counterexample is short, is the same the second time, and can be replayed.
 #[test]
 #[ignore = "takes seconds"]
 fn counterexamples_shrink() {
-    let broken = |node| Raft::new(node).reading_unchecked();
-    let nemesis = Nemesis::new(5);
-    let found = fuzz(|seed| nemesis.run(seed), broken, 0..1_000).unwrap();
-    let small = || shrink(&found.scenario, broken, 0, |outcome| wrong(outcome).is_some());
-    let (first, second) = (small(), small());
-    assert_eq!((first.run, first.tried), (second.run, second.tried));
-    assert_eq!(format!("{:?}", first.scenario), format!("{:?}", second.scenario));
-    let before = found.scenario.run(broken, 0);
-    let after = first.scenario.run(broken, first.run);
-    assert!(wrong(&after).is_some());
-    let (long, short) = (before.history.len(), after.history.len());
-    println!("{long} operations, {:?}; {short}, {:?}: {first:?}", before.messages, after.messages);
-    assert!(3 * after.messages.1 < before.messages.1 && 3 * short < long, "{first:?}");
-    assert!(first.scenario.troubled().is_some(), "without faults a leader is right");
-    let (traced, drawn) = first.scenario.trace(broken, first.run);
-    assert_eq!((traced.history, drawn.processes.len()), (after.history, 5));
+    let broken = System::of(5, |node| Raft::new(node).reading_unchecked());
+    let [first, second] = [(); 2].map(|()| broken.fuzz(1).counterexample().unwrap());
+    assert_eq!(first.schedule(), second.schedule());
+    assert!(first.operations().len() <= 4 && first.steps().len() < 60, "{first}");
+    let again = broken.replay(&first.schedule());
+    assert_eq!(again.broken().unwrap().property, "the answers are linearizable");
 }
 
 /// Service goes on at a majority and comes back for all; what was promised is kept.
@@ -294,12 +293,12 @@ fn a_shaken_bridge_finds_forgotten_votes() {
     let forgetful = |node| Raft::new(node).forgetting_votes();
     for nodes in [3, 5] {
         let shaking = Nemesis::new(nodes).shaking_bridges();
-        let found = fuzz(|seed| shaking.run(seed), forgetful, 0..1_000);
+        let found = first_failure(|seed| shaking.run(seed), forgetful, 0..1_000);
         let found = found.unwrap_or_else(|| panic!("{nodes} nodes: not found"));
         assert!(found.what.starts_with("election safety"), "{}", found.what);
-        assert!(fuzz(|seed| shaking.run(seed), Raft::new, 0..200).is_none(), "{nodes} nodes");
+        assert!(first_failure(|seed| shaking.run(seed), Raft::new, 0..200).is_none(), "{nodes} nodes");
         let plain = Nemesis::new(nodes);
-        assert!(fuzz(|seed| plain.run(seed), forgetful, 0..found.seed + 1).is_none());
+        assert!(first_failure(|seed| plain.run(seed), forgetful, 0..found.seed + 1).is_none());
     }
 }
 
@@ -325,13 +324,13 @@ fn a_nemesis_repeats_itself() {
 #[test]
 fn disks_that_are_lost_are_more_than_raft_promises() {
     let nemesis = Nemesis::new(3).losing_disks();
-    let found = fuzz(|seed| nemesis.run(seed), Raft::new, 0..1_000);
+    let found = first_failure(|seed| nemesis.run(seed), Raft::new, 0..1_000);
     assert!(found.is_some());
 }
 
 #[test]
 fn bad_input_is_told() {
-    let short = || Scenario::nodes(3).run(|node| Raft::new(node).timeouts(20.0, 40.0), 0);
+    let short = || System::of(3, |node| Raft::new(node).timeouts(20.0, 40.0)).outcome(&Scenario::nodes(3), 0);
     type Case = (Box<dyn Fn()>, &'static str);
     let cases: Vec<Case> = vec![
         (Box::new(|| drop(Raft::new(0).timeouts(300.0, 150.0))), "it is from 300 to 150"),
@@ -348,20 +347,16 @@ fn bad_input_is_told() {
         (Box::new(|| drop(Raft::new(0).change_members(-1.0, &[0]))), "number of at least 0"),
         (Box::new(|| drop(Raft::new(0).change_members(1.0, &[64]))), "from 0 to 63, but one is 64"),
         (
-            Box::new(|| drop(Scenario::nodes(3).run(|it| Raft::new(it).members_at_first(&[3]), 0))),
+            Box::new(|| drop(System::of(3, |it| Raft::new(it).members_at_first(&[3])).outcome(&Scenario::nodes(3), 0))),
             "node 3 cannot be a member",
         ),
-        (Box::new(|| drop(Scenario::nodes(65).run(Raft::new, 0))), "at most 64 nodes"),
+        (Box::new(|| drop(System::of(65, Raft::new).outcome(&Scenario::nodes(65), 0))), "at most 64 nodes"),
         (Box::new(|| drop(Nemesis::new(0).run(1))), "from 1 to 1000 nodes"),
         (
             Box::new(|| drop(Nemesis::new(2).shaking_bridges().run(1))),
             "at least 3 in all, but there are 2",
         ),
         (Box::new(|| drop(Nemesis::new(3).drift(1.0).run(1))), "below 1, but it is 1"),
-        (
-            Box::new(|| drop(shrink(&Scenario::nodes(3), Raft::new, 0, |_| false))),
-            "run 0 of the scenario does not fail",
-        ),
     ];
     each_says(cases);
 }

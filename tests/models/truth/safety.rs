@@ -1,8 +1,9 @@
 //! Every correct protocol under every nemesis: nothing is broken and every history is linearizable,
 //! seed by seed. `SEEDS=10000` for the whole.
 
-use pillars_tools::cluster::Replica;
-use pillars_tools::fuzz::{Nemesis, fuzz};
+use crate::seeds::{first_failure, system_for};
+use pillars_tools::actor::Actor;
+use pillars_tools::fuzz::Nemesis;
 use pillars_truth::agreement::BenOr;
 use pillars_truth::byzantine::{ByzantineFault, Pbft};
 use pillars_truth::paxos::{MultiPaxos, Paxos};
@@ -29,7 +30,7 @@ const LOG: f64 = 1_000.0;
 const DECISION: f64 = 40.0;
 
 /// None of the seeds, divided among the nemeses, breaks it; and clients are answered.
-fn holds<R: Replica>(name: &str, nodes: usize, until: f64, replica: impl Fn(usize) -> R + Sync) {
+fn holds<R: Actor>(name: &str, nodes: usize, until: f64, replica: impl Fn(usize) -> R + Sync) {
     let began = Instant::now();
     let each = seeds().div_ceil(4);
     let mut answered = 0;
@@ -37,9 +38,10 @@ fn holds<R: Replica>(name: &str, nodes: usize, until: f64, replica: impl Fn(usiz
         let seeds = number * each..(number + 1) * each;
         // One decision is soon over: they all want it at once.
         let scenario = |seed| nemesis.run(seed).think((until / 100.0).max(2.0));
-        let found = fuzz(scenario, &replica, seeds.clone());
+        let found = first_failure(scenario, &replica, seeds.clone());
         assert!(found.is_none(), "{name}, {kind}: {found:#?}");
-        let run = scenario(seeds.start).run(&replica, 0);
+        let first = scenario(seeds.start);
+let run = system_for(&first, &replica).outcome(&first, 0);
         answered += run.history.operations().iter().filter(|it| it.reply().is_some()).count();
     }
     // Who is silent is safe, too. (Eager proposers may duel for as long as the run is.)

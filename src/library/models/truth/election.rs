@@ -10,7 +10,7 @@ use std::fmt::{self, Display};
 /// The specification of an elected leader: clients ask who leads, and no two responses may name
 /// different leaders of the same term.
 ///
-/// Use it as the `Object` of a `Replica` that elects leaders.
+/// Use it as the `Object` of an `Actor` that elects leaders.
 ///
 /// ```
 /// # use pillars_protocol::tools::consistency::Specification;

@@ -86,7 +86,7 @@ fn start(nodes: Vec<(String, Node)>) -> (Cluster, Vec<Node>) {
 /// assert_eq!(read, Some(RegisterReply::Value(Some(7))));
 /// ```
 pub struct Deployment<O> {
-    cluster: Cluster,
+    pub(super) cluster: Cluster,
     unstarted: Vec<Node>,
     of: PhantomData<fn() -> O>,
 }

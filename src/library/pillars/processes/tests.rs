@@ -11,33 +11,37 @@ data! {
     enum Told { Store { value: i64 }, Stored }
 }
 
-impl Replica for Copied {
+impl Actor for Copied {
     type Object = RegisterSpec;
     type Message = Told;
 
-    fn call(&mut self, request: Request, call: RegisterCall, out: &mut Outbox<Self>) {
+    fn has_stable_storage(&self) -> bool {
+        true
+    }
+
+    fn on_request(&mut self, request: Request, call: RegisterCall, cx: &mut Context<Self>) {
         match call {
-            RegisterCall::Read => out.reply(request, RegisterReply::Value(self.value)),
+            RegisterCall::Read => cx.reply(request, RegisterReply::Value(self.value)),
             RegisterCall::Write(value) => {
                 (self.waits, self.answers) = (Some(request), 0);
-                out.to_all(Told::Store { value });
+                cx.to_all(Told::Store { value });
             }
-            RegisterCall::CompareAndSet(..) => out.refuse(request),
+            RegisterCall::CompareAndSet(..) => cx.refuse(request),
         }
     }
 
-    fn message(&mut self, from: usize, told: Told, out: &mut Outbox<Self>) {
+    fn on_message(&mut self, from: usize, told: Told, cx: &mut Context<Self>) {
         match told {
             Told::Store { value } => {
                 self.value = Some(value);
-                out.send(from, Told::Stored);
+                cx.send(from, Told::Stored);
             }
             Told::Stored => {
                 self.answers += 1;
-                if self.answers == out.majority()
+                if self.answers == cx.majority()
                     && let Some(request) = self.waits.take()
                 {
-                    out.reply(request, RegisterReply::Written);
+                    cx.reply(request, RegisterReply::Written);
                 }
             }
         }
@@ -46,7 +50,7 @@ impl Replica for Copied {
 
 #[test]
 fn a_replica_runs_in_processes_and_survives_their_end() {
-    let mut cluster = Processes::start(3, |_| Copied::default());
+    let mut cluster = System::of(3, |_| Copied::default()).run();
     assert_eq!(cluster.ask(0, RegisterCall::Write(7)), Ok(RegisterReply::Written));
     // The write was confirmed by a majority, which need not include node 2.
     let has_value = |_| cluster.ask(2, RegisterCall::Read) == Ok(RegisterReply::Value(Some(7)));
@@ -72,15 +76,15 @@ fn the_disks_of_an_ended_kernel_are_removed() {
     let abandoned =
         std::env::temp_dir().join(format!("{}{}-0", super::cluster::FOLDER, ended.id()));
     std::fs::create_dir(&abandoned).unwrap();
-    let first = Processes::start(1, |_| Copied::default());
-    let _second = Processes::start(1, |_| Copied::default());
+    let first = System::of(1, |_| Copied::default()).run();
+    let _second = System::of(1, |_| Copied::default()).run();
     assert!(!abandoned.exists() && first.cluster.folder.exists());
 }
 
 #[test]
 fn clusters_of_different_threads_share_neither_disks_nor_secret() {
     let start = || {
-        let cluster = Processes::start(1, |_| Copied::default()).cluster;
+        let cluster = System::of(1, |_| Copied::default()).run().cluster;
         (cluster.folder.clone(), *cluster.secret)
     };
     let [one, other] = [(); 2].map(|()| std::thread::spawn(start).join().unwrap());

@@ -15,9 +15,10 @@ use std::sync::Arc;
 /// The result of one run of a `Scenario`: the history that its clients saw, and what the run cost.
 ///
 /// ```
-/// # use pillars_stores::*;
-/// # use pillars_protocol::tools::{cluster::*, consistency::*};
-/// let run = Scenario::nodes(3).run(Abd::new, 0);
+/// # use pillars_state::protocols::*;
+/// # use pillars_tools::{cluster::*, consistency::*};
+/// # use pillars_tools::actor::System;
+/// let run = System::of(3, Abd::new).outcome(&Scenario::nodes(3), 0);
 /// assert!(ConsistencyChecker::new().check(&KeyValueSpec, &run.history).is_linearizable());
 /// let (sent, arrived) = run.messages;
 /// assert!(arrived <= sent && run.broken.is_none());

@@ -149,6 +149,16 @@ impl Scenario {
         }
     }
 
+    /// Raises a doubt if the scenario describes disks that no node needs.
+    pub(crate) fn check_disks(&self, is_all_stable: impl FnOnce() -> bool) {
+        if self.origin.has_disk && !self.origin.is_generated && is_all_stable() {
+            unused(
+                "`disk` has no effect, because the nodes have stable storage; leave it out, or use nodes that sync, \
+                 such as `Raft::on_disk`.",
+            );
+        }
+    }
+
     /// The scenario with the seed of some trials, which replaces its own.
     pub(crate) fn reseeded(self, seed: u64) -> Self {
         if self.origin.has_seed && self.seed != seed && !self.origin.is_generated {

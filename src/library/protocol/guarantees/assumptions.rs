@@ -22,11 +22,11 @@ pub(crate) const CHECKER: ConsistencyChecker = ConsistencyChecker::new().limit(1
 /// The consistency model that the clients' history must satisfy.
 ///
 /// ```
-/// # use pillars_stores::LastWriterWins;
-/// # use pillars_protocol::tools::fuzz::*;
-/// let eventual = Fuzzer::new().consistency(Consistency::Eventual);
-/// assert!(eventual.check(3, LastWriterWins::new).holds());
-/// assert!(!Fuzzer::new().check(3, LastWriterWins::new).holds()); // it is not linearizable
+/// # use pillars_state::protocols::LastWriterWins;
+/// # use pillars_tools::{actor::*, fuzz::*};
+/// let store = System::of(3, LastWriterWins::new);
+/// assert!(store.clone().consistency(Consistency::Eventual).fuzz(1).holds());
+/// assert!(!store.fuzz(1).holds()); // it is not linearizable
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -147,10 +147,10 @@ impl Consistency {
 /// requests, and to a system's `eventually`, `leads_to`, `at_end` and `answers_every_call`.
 ///
 /// ```
-/// # use pillars_stores::Abd;
-/// # use pillars_protocol::tools::fuzz::*;
+/// # use pillars_state::protocols::Abd;
+/// # use pillars_tools::{actor::*, fuzz::*};
 /// // A protocol that waits for all nodes would promise no more than this.
-/// assert!(Fuzzer::new().liveness(Liveness::AfterFaults).check(3, Abd::new).holds());
+/// assert!(System::of(3, Abd::new).liveness(Liveness::AfterFaults).fuzz(1).holds());
 /// ```
 ///
 /// Progress is required only in *fair* runs. In such a run the faults come to an end, and from then on
@@ -179,17 +179,6 @@ pub enum Liveness {
 }
 
 /// The settings of the fuzzer: the guarantees that it checks, and the faults that it injects.
-/// `check_replica` is the fuzzer with its default settings.
-///
-/// ```
-/// # use pillars_stores::Abd;
-/// # use pillars_protocol::tools::fuzz::*;
-/// // Without its write-back, ABD is not linearizable, but it still answers.
-/// let hasty = |node| Abd::new(node).without_write_back();
-/// assert!(!Fuzzer::new().seed(7).check(3, hasty).holds());
-/// let modest = Fuzzer::new().consistency(Consistency::Unchecked).without(FaultKind::Partition);
-/// assert!(modest.check(3, hasty).holds());
-/// ```
 #[derive(Clone, Debug)]
 pub struct Fuzzer {
     pub(crate) consistency: Consistency,

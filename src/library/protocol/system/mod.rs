@@ -328,6 +328,7 @@ impl<O: Service> System<O> {
         );
         let scenario = scenario.clone().listing(self.lists_calls);
         scenario.check_use::<O>();
+        scenario.check_disks(|| self.design.nodes().iter().all(Node::has_stable_storage));
         scenario.roles(roles.sizes()).ordered(self.design.fuzzer.is_ordered())
     }
 
@@ -734,7 +735,7 @@ impl<O: Service> System<O> {
     /// ```
     /// # use pillars_protocol::tools::actor::*;
     /// # use pillars_stores::paxos::*;
-    /// let game = System::of_replicas(3, Paxos::new).goal("two clients have an answer", |_, history| {
+    /// let game = System::of(3, Paxos::new).goal("two clients have an answer", |_, history| {
     ///     history.operations().iter().filter(|it| it.reply().is_some()).count() == 2
     /// });
     /// assert!(game.search().requests(1).run().is_out_of_reach());

@@ -6,7 +6,7 @@ use pillars_models::state::protocols::{LastWriterWins, MultiValueRegister, OrSet
 use pillars_models::tools::actor::*;
 use pillars_models::tools::cluster::{Request, Scenario};
 use pillars_models::tools::consistency::*;
-use pillars_models::tools::fuzz::{Consistency, FaultKind, Fuzzer, Liveness};
+use pillars_models::tools::fuzz::{Consistency, FaultKind, Liveness};
 use pillars_models::tools::sim::Trials;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -357,15 +357,14 @@ fn any_other_object_is_checked_until_its_second_update() {
 fn correct_stores_raise_no_false_alarm() {
     let signed = |_| vec![CounterCall::Add(3), CounterCall::Add(-2), CounterCall::Read];
     for seed in 1..=20 {
-        let fuzzer = Fuzzer::new().consistency(Consistency::Eventual).seed(seed);
         let checks = [
-            (*tally(0).calls(signed).fuzz(seed)).clone(),
-            (*eventual(System::of(2, |_| Tagged::default())).fuzz(seed)).clone(),
-            (*siblings(false).fuzz(seed)).clone(),
-            fuzzer.check(3, PnCounter::new),
-            fuzzer.check(3, OrSet::new),
-            fuzzer.check(3, MultiValueRegister::new),
-            fuzzer.check(3, LastWriterWins::new),
+            tally(0).calls(signed).fuzz(seed),
+            eventual(System::of(2, |_| Tagged::default())).fuzz(seed),
+            siblings(false).fuzz(seed),
+            System::of(3, PnCounter::new).consistency(Consistency::Eventual).fuzz(seed),
+            System::of(3, OrSet::new).consistency(Consistency::Eventual).fuzz(seed),
+            System::of(3, MultiValueRegister::new).consistency(Consistency::Eventual).fuzz(seed),
+            System::of(3, LastWriterWins::new).consistency(Consistency::Eventual).fuzz(seed),
         ];
         for (store, check) in checks.iter().enumerate() {
             assert!(check.holds(), "store {store}, seed {seed}: {check:?}");

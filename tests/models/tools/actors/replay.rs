@@ -30,7 +30,7 @@ fn every_step_that_is_offered_can_be_taken_and_written_down() {
         walk(&commit::system(), seed);
         walk(&paxos_without_sync::system(), seed);
         // The text of these messages leaves out the operation.
-        has_twins |= walk(&System::of_replicas(3, Abd::new), seed).schedule().contains(" #2");
+        has_twins |= walk(&System::of(3, Abd::new), seed).schedule().contains(" #2");
     }
     assert!(has_twins);
 }

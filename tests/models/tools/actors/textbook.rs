@@ -86,14 +86,14 @@ fn a_write_takes_two_round_trips_and_a_sync() {
 #[test]
 fn the_built_in_protocols_are_model_checked_as_they_are() {
     let checked = |system: System<_>| system.search().requests(2).crashes(1).run();
-    assert!(checked(System::of_replicas(3, Paxos::new)).holds());
+    assert!(checked(System::of(3, Paxos::new)).holds());
     for flaw in [PaxosFlaw::ForgetsAccepted, PaxosFlaw::IgnoresAccepted, PaxosFlaw::CountsTwice] {
-        let system = System::of_replicas(3, move |node| Paxos::new(node).flaw(flaw));
+        let system = System::of(3, move |node| Paxos::new(node).flaw(flaw));
         // With three nodes, one answer besides its own is a quorum for a proposer anyway.
         let is_harmless = flaw == PaxosFlaw::CountsTwice;
         assert_eq!(checked(system).counterexample().is_none(), is_harmless, "{flaw:?}");
     }
-    assert!(System::of_replicas(3, Abd::new).search().requests(2).crashes(1).run().holds());
-    let hasty = System::of_replicas(3, |node| Abd::new(node).without_write_back());
+    assert!(System::of(3, Abd::new).search().requests(2).crashes(1).run().holds());
+    let hasty = System::of(3, |node| Abd::new(node).without_write_back());
     assert!(hasty.model_check().counterexample().is_some());
 }

@@ -16,13 +16,13 @@ pub(crate) use archive::Envelope;
 
 use std::ops::Range;
 
-/// A kind of fault that the checkers try. `System::without` and `Fuzzer::without` rule one out.
+/// A kind of fault that the checkers try. `System::without` rules one out.
 ///
 /// ```
-/// # use pillars_stores::Abd;
-/// # use pillars_protocol::tools::fuzz::*;
-/// let crash_stop = Fuzzer::new().without(FaultKind::Restart);
-/// assert!(crash_stop.check(3, Abd::new).holds());
+/// # use pillars_state::protocols::Abd;
+/// # use pillars_tools::{actor::*, fuzz::*};
+/// let crash_stop = System::of(3, Abd::new).without(FaultKind::Restart);
+/// assert!(crash_stop.fuzz(1).holds());
 /// ```
 ///
 /// With all kinds of fault, the system is asynchronous, its links are fair-loss links, and its nodes crash
