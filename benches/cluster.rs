@@ -13,7 +13,8 @@
 mod two_phase;
 
 use pillars::prelude::{
-    Abd, Actor, System, Trials, Dynamo, LastWriterWins, Model, ModelChecker, PnCounter, Raft, Scenario,
+    Abd, Actor, Dynamo, LastWriterWins, Model, ModelChecker, PnCounter, Raft, Scenario, System,
+    Trials,
 };
 use pillars::tools::sim::Distribution;
 use std::process::Command;

@@ -21,7 +21,8 @@ fn rough() -> Scenario {
 #[track_caller]
 fn depends_only_on_its_seed<R: Actor>(store: fn(usize) -> R) {
     let (system, scenario) = (System::of(4, store), rough().seed(SEED));
-    let story = |run: &Outcome<_>| format!("{:?}", (&run.history, run.messages, run.steps, &run.broken));
+    let story =
+        |run: &Outcome<_>| format!("{:?}", (&run.history, run.messages, run.steps, &run.broken));
     let simulated = |it: &System<_>| it.simulate(&rough(), Trials::runs(3).seed(SEED));
     let plain = simulated(&system);
     assert!(plain.share("answered").mean > 0.2);

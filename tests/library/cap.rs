@@ -4,9 +4,9 @@
 use crate::said::each_says;
 use pillars::experiment::{HistoryTimeline as _, Measures as _, SurveyTimeline as _};
 use pillars::prelude::{
-    Abd, Actor, Context, System, data, ConsistencyChecker, CounterCall, CounterReply, CounterSpec, Dynamo, History,
-    KeyValueCall, LastWriterWins, MultiValueRegister, MultiValueReply, OrSet, Outcome,
-    PnCounter, RegisterReply, Request, Scenario, ScenarioResults, Workload,
+    Abd, Actor, ConsistencyChecker, Context, CounterCall, CounterReply, CounterSpec, Dynamo,
+    History, KeyValueCall, LastWriterWins, MultiValueRegister, MultiValueReply, OrSet, Outcome,
+    PnCounter, RegisterReply, Request, Scenario, ScenarioResults, System, Workload, data,
 };
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -260,7 +260,8 @@ fn what_is_sent_arrives_unless_something_is_wrong() {
     let lossy = System::of(5, LastWriterWins::new).outcome(&Scenario::nodes(5).loss(0.5), 0);
     let (sent, delivered) = lossy.messages;
     assert!((0.4..0.6).contains(&(delivered as f64 / sent as f64)), "{sent} {delivered}");
-    let doubled = System::of(5, LastWriterWins::new).outcome(&Scenario::nodes(5).duplication(1.0), 0);
+    let doubled =
+        System::of(5, LastWriterWins::new).outcome(&Scenario::nodes(5).duplication(1.0), 0);
     let (sent, delivered) = doubled.messages;
     assert!((1.9..=2.0).contains(&(delivered as f64 / sent as f64)), "{sent} {delivered}");
 }

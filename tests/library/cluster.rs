@@ -4,8 +4,8 @@
 use crate::said::each_says;
 use pillars::experiment::Measures;
 use pillars::prelude::{
-    Abd, Actor, Context, States, System, data, CounterCall, CounterReply, CounterSpec, Distribution, Property,
-    Request, Scenario, Verdict,
+    Abd, Actor, Context, CounterCall, CounterReply, CounterSpec, Distribution, Property, Request,
+    Scenario, States, System, Verdict, data,
 };
 
 data! {
@@ -17,7 +17,12 @@ data! {
     }
 }
 
-fn never_down(numbers: &mut [i64; 3], node: usize, larger: &Larger, _: &States) -> Result<(), String> {
+fn never_down(
+    numbers: &mut [i64; 3],
+    node: usize,
+    larger: &Larger,
+    _: &States,
+) -> Result<(), String> {
     let (before, now) = (std::mem::replace(&mut numbers[node], larger.number), larger.number);
     if now >= before { Ok(()) } else { Err(format!("node {node} had {before}, has {now}")) }
 }
@@ -220,7 +225,14 @@ fn what_finds_no_end_or_makes_no_sense_is_told_in_a_sentence() {
     type Case = (Box<dyn Fn()>, &'static str);
     let cases: Vec<Case> = vec![
         (
-            Box::new(|| drop(Scenario::nodes(3).steps(10_000).latency(Distribution::deterministic(0.0)).survey(|_| Restless, 2))),
+            Box::new(|| {
+                drop(
+                    Scenario::nodes(3)
+                        .steps(10_000)
+                        .latency(Distribution::deterministic(0.0))
+                        .survey(|_| Restless, 2),
+                )
+            }),
             "have not come to rest; does one send messages or set timers without end?",
         ),
         (

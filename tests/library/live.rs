@@ -136,8 +136,11 @@ fn a_session_is_the_scenario_that_one_would_write() {
         .bridge([&[0, 1], &[0, 2, 3]], 500.0..1000.0);
     assert_eq!(run(Abd::new, &view.scenarios()[0]).history, run(Abd::new, &written).history);
 
-    let ended =
-        run(Abd::new, &written).history.operations().iter().filter(|it| it.reply().is_some() && it.ended < 1000.0);
+    let ended = run(Abd::new, &written)
+        .history
+        .operations()
+        .iter()
+        .filter(|it| it.reply().is_some() && it.ended < 1000.0);
     assert_eq!(view.results(100.0)[0].total().fresh, ended.count());
 }
 
@@ -165,9 +168,7 @@ fn two_designs_get_the_same_requests() {
 fn the_verdict_follows_the_run() {
     fn program() {
         let single = busy().clients(2).latency(Distribution::deterministic(0.0));
-        store_view(LastWriterWins::new, &single)
-            .beside(&store_view(Abd::new, &single))
-            .play();
+        store_view(LastWriterWins::new, &single).beside(&store_view(Abd::new, &single)).play();
     }
     let signs = |session: &str| {
         let answer: Value = from_str(&page::answer(

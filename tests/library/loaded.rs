@@ -221,10 +221,7 @@ fn a_loaded_run_is_the_same_when_it_is_traced() {
         .pause(2, 500.0..550.0);
     let store = System::of(3, Abd::new);
     for run in 0..5 {
-        assert_eq!(
-            store.trace(&hard, run).0.history,
-            store.outcome(&hard, run).history
-        );
+        assert_eq!(store.trace(&hard, run).0.history, store.outcome(&hard, run).history);
     }
 }
 

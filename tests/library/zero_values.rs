@@ -40,7 +40,9 @@ fn time_passes_although_a_node_refuses_at_once() {
 
 #[test]
 fn a_benchmark_of_a_store_that_takes_no_time_is_refused() {
-    let message = said(|| drop(System::of(3, PnCounter::new).outcome(&Scenario::nodes(3).think(0.0).reads(1.0), 0)));
+    let message = said(|| {
+        drop(System::of(3, PnCounter::new).outcome(&Scenario::nodes(3).think(0.0).reads(1.0), 0))
+    });
     assert!(message.contains("after 0 ms") && message.contains("`service`"), "{message}");
 }
 
@@ -92,7 +94,9 @@ fn a_setting_of_zero_is_the_same_as_none() {
     assert_eq!(servers.clone().stale(0.0).simulate(TRIALS).wait, servers.simulate(TRIALS).wait);
     assert_eq!(Wars::lnkd_ssd().distance(0.0), Wars::lnkd_ssd());
 
-    let history = |replica: fn(usize) -> Paxos| System::of(3, replica).outcome(&Scenario::nodes(3), 0).history;
+    let history = |replica: fn(usize) -> Paxos| {
+        System::of(3, replica).outcome(&Scenario::nodes(3), 0).history
+    };
     assert_eq!(
         history(|node| Paxos::new(node).back_off(0.0)),
         history(|node| Paxos::new(node).without_back_off())

@@ -142,7 +142,12 @@ fn no_setting_is_ignored_in_silence() {
         let (_, doubts) = with_doubts(|| scenario.survey(|_| Dynamo::new(3, 2, 2), 2));
         assert!(matches!(&doubts[..], [only] if only.sentence.contains(word)), "{doubts:?}");
     }
-    assert_eq!(causes(|| System::of(3, Abd::new).outcome(&three().crash(0, 2000.0..3000.0).until(2500.0), 0)), []);
+    assert_eq!(
+        causes(
+            || System::of(3, Abd::new).outcome(&three().crash(0, 2000.0..3000.0).until(2500.0), 0)
+        ),
+        []
+    );
 
     let seeded = |seed| {
         causes(|| {

@@ -3,15 +3,15 @@
 //! Rustc shares the instances of a generic function with `#[inline(never)]`, even between optimised crates. So a cell
 //! compiles only the shell that hands its own types to such a function.
 
+use crate::stores::paxos::{ConsensusSpec, MultiPaxos, Paxos};
+use crate::stores::pbft::Pbft;
+use crate::stores::raft::Raft;
 use crate::stores::{Abd, Dynamo, LastWriterWins, MultiValueRegister, OrSet, PnCounter};
 use crate::tools::actor::{NoClients, Service, System, TransactionSpec};
 use crate::tools::cluster::Scenario;
 use crate::tools::consistency::{CounterSpec, KeyValueSpec, MultiValueSpec, RegisterSpec, SetSpec};
 use crate::tools::sim::Trials;
-use crate::stores::pbft::Pbft;
 use crate::truth::election::ElectionSpec;
-use crate::stores::paxos::{ConsensusSpec, MultiPaxos, Paxos};
-use crate::stores::raft::Raft;
 use pillars_protocol::judge::{ShardSpec, StoreSpec};
 use std::hint::black_box;
 

@@ -63,7 +63,9 @@ pub mod tools {
     //! | [`interrupt`], [`progress`] | interrupting a long computation, and reporting its progress |
 
     pub use pillars_core::{columns, doubt, interrupt, number, process, progress, sim, theory};
-    pub use pillars_protocol::tools::{actor, cluster, consistency, fuzz, isolation, model_check, verdict};
+    pub use pillars_protocol::tools::{
+        actor, cluster, consistency, fuzz, isolation, model_check, verdict,
+    };
 
     pub mod data {
         //! The binary encoding of nodes, messages and records.

@@ -49,14 +49,20 @@ pub use crate::state::placement::{
     BloomFilter, Cache, CountMin, HotKeys, MerkleTree, Placement, Popularity, Resharding,
     ring_deviation, stable_hash,
 };
-pub use crate::stores::{
-    Abd, Dynamo, LastWriterWins, MultiValue, MultiValueRegister, OrSet, PnCounter, SetState,
-};
 pub use crate::state::quorum::{
     Failures, Goal, Node, QuorumError, QuorumSystem, Quorums, ReadFraction, Strategy, choose,
     majority, votes,
 };
 pub use crate::state::staleness::{Configuration, Latency, Pbs, Wars};
+pub use crate::stores::paxos::{
+    ConsensusCall, ConsensusReply, ConsensusSpec, MultiPaxos, Paxos, PaxosFlaw, command_messages,
+    decision_messages,
+};
+pub use crate::stores::pbft::{ByzantineFault, Pbft, pbft_messages};
+pub use crate::stores::raft::{FaultSchedule, Raft, RaftFlaw, RaftSpec};
+pub use crate::stores::{
+    Abd, Dynamo, LastWriterWins, MultiValue, MultiValueRegister, OrSet, PnCounter, SetState,
+};
 pub use crate::table::{CsvFile, LogFile, ReadTable as _, Table};
 pub use crate::tools::actor::{
     Actor, Committed, Context, NoClients, Payload, Property, Replay, States, System, Transaction,
@@ -83,15 +89,11 @@ pub use crate::tools::sim::{
 };
 pub use crate::tools::theory::TheoryError;
 pub use crate::truth::agreement::{BenOr, Valency, Voters, Voting, ben_or_rounds};
-pub use crate::stores::pbft::{ByzantineFault, Pbft, pbft_messages};
-pub use crate::truth::byzantine::{OralMessages, confirmations_needed, double_spend, double_spend_poisson, simulate_double_spend};
+pub use crate::truth::byzantine::{
+    OralMessages, confirmations_needed, double_spend, double_spend_poisson, simulate_double_spend,
+};
 pub use crate::truth::commit::{CommitCost, Delivery, PaxosCommitSpec, Saga};
 pub use crate::truth::election::{ElectionCall, ElectionSpec, Leader};
-pub use crate::stores::paxos::{
-    ConsensusCall, ConsensusReply, ConsensusSpec, MultiPaxos, Paxos, PaxosFlaw, command_messages,
-    decision_messages,
-};
-pub use crate::stores::raft::{FaultSchedule, Raft, RaftFlaw, RaftSpec};
 pub use crate::truth::time::{
     CommitWait, Execution, HybridClock, LamportClock, RandomExecution, SnapshotBy, Transfers,
     VectorClock,

@@ -3,10 +3,12 @@
 //! quorum.
 
 use pillars_core::checks::positive;
+use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::{Actor, Context};
 use pillars_protocol::tools::cluster::{Request, Setting};
-use pillars_protocol::tools::consistency::{KeyValueCall, KeyValueSpec, RegisterCall, RegisterReply};
-use pillars_protocol::encoded;
+use pillars_protocol::tools::consistency::{
+    KeyValueCall, KeyValueSpec, RegisterCall, RegisterReply,
+};
 use std::collections::BTreeMap;
 use std::fmt;
 

@@ -2,12 +2,12 @@
 //! updates (conflict-free replicated data types: Shapiro, Preguiça, Baquero and Zawirski, 2011).
 
 use crate::{GOSSIP, any_other};
+use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::{Actor, Context};
 use pillars_protocol::tools::cluster::Request;
 use pillars_protocol::tools::consistency::{
     CounterCall, CounterReply, CounterSpec, SetCall, SetReply, SetSpec,
 };
-use pillars_protocol::encoded;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The state of a counter: for each writer, the total that it has added and the total that it has subtracted.

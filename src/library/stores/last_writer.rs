@@ -3,10 +3,12 @@
 
 use crate::{GOSSIP, any_other};
 use pillars_core::checks::positive;
+use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::{Actor, Context};
 use pillars_protocol::tools::cluster::Request;
-use pillars_protocol::tools::consistency::{KeyValueCall, KeyValueSpec, RegisterCall, RegisterReply};
-use pillars_protocol::encoded;
+use pillars_protocol::tools::consistency::{
+    KeyValueCall, KeyValueSpec, RegisterCall, RegisterReply,
+};
 use std::collections::BTreeMap;
 
 /// A replica of a key-value store that answers from its own data at once. Each key is a

@@ -4,10 +4,12 @@
 //! version vectors: Preguiça, Baquero, Almeida, Fonte and Gonçalves, 2012).
 
 use crate::{GOSSIP, any_other};
+use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::{Actor, Context};
 use pillars_protocol::tools::cluster::Request;
-use pillars_protocol::tools::consistency::{KeyValueCall, MultiValueReply, MultiValueSpec, RegisterCall};
-use pillars_protocol::encoded;
+use pillars_protocol::tools::consistency::{
+    KeyValueCall, MultiValueReply, MultiValueSpec, RegisterCall,
+};
 use std::collections::BTreeMap;
 
 /// The state of a multi-value register at one replica.

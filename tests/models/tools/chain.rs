@@ -94,10 +94,10 @@ impl Actor for Chain {
             }
             Message::Stored(len) => self.passed = self.passed.max(len),
             Message::Reply(request, reply) => cx.reply(request, reply),
-Message::Tick => {
-self.pass(cx);
-self.on_start(cx);
-}
+            Message::Tick => {
+                self.pass(cx);
+                self.on_start(cx);
+            }
         }
     }
 }

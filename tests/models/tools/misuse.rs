@@ -68,9 +68,9 @@ impl Actor for Reader {
 
     fn on_message(&mut self, _: usize, (): (), cx: &mut Context<Self>) {
         match self.habit {
-Habit::Restless => cx.set_timer((), 0.0),
-_ => cx.broadcast(()),
-}
+            Habit::Restless => cx.set_timer((), 0.0),
+            _ => cx.broadcast(()),
+        }
     }
 }
 
@@ -184,9 +184,7 @@ fn quorums_of_more_than_there_are_are_told() {
 fn time_outs_that_are_over_before_an_answer_are_told() {
     let cases: Vec<Case> = vec![
         (
-            Box::new(|| {
-                run(slow(3), |it| Raft::new(it).timeouts(20.0, 40.0).heartbeat(5.0))
-            }),
+            Box::new(|| run(slow(3), |it| Raft::new(it).timeouts(20.0, 40.0).heartbeat(5.0))),
             "the longest election timeout is 40 ms, but a message and its answer take 60 ms",
         ),
         (

@@ -28,7 +28,8 @@ fn a_chain_without_failover_passes_unless_it_must_answer_while_a_node_is_down() 
 
 #[test]
 fn reads_from_any_node_of_a_chain_are_not_linearizable() {
-    let hasty = System::of(3, |_| Chain { reads_anywhere: true, ..Chain::default() }).liveness(Liveness::AfterFaults);
+    let hasty = System::of(3, |_| Chain { reads_anywhere: true, ..Chain::default() })
+        .liveness(Liveness::AfterFaults);
     assert_eq!(violated(&hasty.fuzz(1)), [Consistency::Linearizable.name()]);
     for weaker in [Consistency::Sequential, Consistency::Causal, Consistency::Eventual] {
         let found = hasty.clone().consistency(weaker).fuzz(1);
@@ -48,7 +49,7 @@ fn each_model_is_violated_by_a_faulty_register() {
             Consistency::Eventual => System::of(3, |_| Alone::default()),
             _ => System::of(3, |_| Unversioned(None)),
         };
-let faulty = faulty.consistency(model).fuzz(1);
+        let faulty = faulty.consistency(model).fuzz(1);
         assert_eq!(violated(&faulty), [model.name()]);
         assert!(
             faulty.mistakes[0].what.contains("the client of node"),
@@ -155,7 +156,7 @@ impl Witness {
 impl Actor for Witness {
     type Object = CounterSpec;
     /// The timer is `None`.
-type Message = Option<(u64, f64)>;
+    type Message = Option<(u64, f64)>;
 
     fn has_stable_storage(&self) -> bool {
         true

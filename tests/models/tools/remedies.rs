@@ -216,7 +216,11 @@ fn the_remedies_end_the_retry_storms_of_replicated_stores() {
     let at_the_end = |run: Traffic| answered(&run, 4000.0..5000.0);
     let after = |policy| {
         let scenario = storm.clone().shedding(policy);
-        [System::of(3, Abd::new).outcome(&scenario, 0).traffic(), System::of(3, Raft::new).outcome(&scenario, 0).traffic()].map(at_the_end)
+        [
+            System::of(3, Abd::new).outcome(&scenario, 0).traffic(),
+            System::of(3, Raft::new).outcome(&scenario, 0).traffic(),
+        ]
+        .map(at_the_end)
     };
 
     // A request passes several queues, so half of the timeout is too long a deadline. Raft may recover anyway,
@@ -228,7 +232,9 @@ fn the_remedies_end_the_retry_storms_of_replicated_stores() {
     for policy in [SheddingPolicy::newest(), SheddingPolicy::deadline(20.0)] {
         assert!(after(policy).iter().all(|it| *it > 0.95));
     }
-    assert!(at_the_end(System::of(3, Abd::new).outcome(&storm.retry_budget(0.1), 0).traffic()) > 0.95);
+    assert!(
+        at_the_end(System::of(3, Abd::new).outcome(&storm.retry_budget(0.1), 0).traffic()) > 0.95
+    );
 }
 
 data! {

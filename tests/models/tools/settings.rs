@@ -51,7 +51,8 @@ fn a_cut_link_is_a_bridge_over_all_other_nodes() {
     let cut = Scenario::nodes(4).cut_link(3, 1, 100.0..900.0);
     let bridged = Scenario::nodes(4).bridge([&[0, 2, 3], &[0, 1, 2]], 100.0..900.0);
 
-    let history = |scenario: &Scenario| format!("{:?}", System::of(4, Abd::new).outcome(scenario, 0).history);
+    let history =
+        |scenario: &Scenario| format!("{:?}", System::of(4, Abd::new).outcome(scenario, 0).history);
     assert_eq!(history(&cut), history(&bridged));
     assert_ne!(history(&cut), history(&cut.healthy()));
 }
@@ -133,7 +134,9 @@ fn a_setting_without_effect_is_named() {
         assert!(found.len() == 1 && found[0].contains(name), "{found:?}");
     }
 
-    let of_store = |scenario: Scenario| warnings(&|| drop(System::of(1, Abd::new).outcome(&scenario, 0))).len();
+    let of_store = |scenario: Scenario| {
+        warnings(&|| drop(System::of(1, Abd::new).outcome(&scenario, 0))).len()
+    };
     assert_eq!(of_store(base().skewed_keys(zipf()).keys(5)), 1);
     assert_eq!(of_store(base().group_commit()), 1);
     assert_eq!(of_store(base().skewed_keys(zipf()).keys(10)), 0);

@@ -477,7 +477,7 @@ impl Actor for Store {
                 self.handle_client_request(from, request, call, cx);
             }
             Message::ClientReply { request, reply } => self.reply(request, reply, cx),
-Message::Tick => self.tick(cx),
+            Message::Tick => self.tick(cx),
         }
     }
 }

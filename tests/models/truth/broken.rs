@@ -61,7 +61,10 @@ fn paxos() {
     for flaw in PaxosFlaw::ALL {
         let name = format!("Paxos, {flaw:?}");
         caught(&name, |_| flaw.trap(), |node| Paxos::new(node).flaw(flaw), "agreement");
-        assert!(first_failure(|_| flaw.trap(), Paxos::new, 0..200).is_none(), "{name}: a sound one is not");
+        assert!(
+            first_failure(|_| flaw.trap(), Paxos::new, 0..200).is_none(),
+            "{name}: a sound one is not"
+        );
     }
     let four = |seed| Nemesis::new(4).until(40.0).run(seed).think(2.0);
     caught("Paxos, half of four", four, |node| Paxos::new(node).quorums(2, 2), "agreement");
@@ -76,7 +79,10 @@ fn multi_paxos() {
     for flaw in PaxosFlaw::ALL {
         let name = format!("multi-Paxos, {flaw:?}");
         caught(&name, |_| flaw.log_trap(), |node| hasty(node).flaw(flaw), "agreement");
-        assert!(first_failure(|_| flaw.log_trap(), hasty, 0..200).is_none(), "{name}: a sound one is not");
+        assert!(
+            first_failure(|_| flaw.log_trap(), hasty, 0..200).is_none(),
+            "{name}: a sound one is not"
+        );
     }
     let four = |seed| Nemesis::new(4).until(300.0).run(seed);
     caught("multi-Paxos, half of four", four, |node| hasty(node).quorums(2, 2), "agreement");

@@ -3,8 +3,8 @@
 use crate::availability;
 use crate::precision::Precision as _;
 use crate::said::each_says;
-use pillars_core::sim::{Distribution, Rng, replicate};
 use crate::seeds::system_for;
+use pillars_core::sim::{Distribution, Rng, replicate};
 use pillars_tools::actor::System;
 use pillars_tools::cluster::{Scenario, ScenarioResults};
 use pillars_tools::consistency::{ConsistencyChecker, KeyValueSpec};

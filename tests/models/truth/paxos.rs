@@ -4,12 +4,12 @@
 use crate::availability;
 use crate::precision::Precision as _;
 use crate::said::each_says;
-use pillars_core::sim::{Distribution, Estimate, Rng, replicate};
 use crate::seeds::system_for;
+use pillars_core::sim::{Distribution, Estimate, Rng, replicate};
 use pillars_tools::actor::{Actor, Context, NoClients, Property, System};
 use pillars_tools::cluster::Scenario;
-use pillars_tools::data;
 use pillars_tools::consistency::{ConsistencyChecker, KeyValueCall};
+use pillars_tools::data;
 use pillars_truth::paxos::{
     Agreement, Command, Decides, MultiPaxos, Paxos, PaxosFlaw, ReplicatedLog, SlotAgreement,
     SlotValidity, Validity, command_messages, quorum_round_trip,
@@ -217,7 +217,8 @@ fn a_command_costs_a_round_trip() {
     }
     // By chance, and with flexible quorums: what counts is the quorum of phase 2.
     for (nodes, quorums) in [(3, (2, 2)), (5, (3, 3)), (5, (4, 2)), (7, (4, 4)), (7, (6, 2))] {
-        let quiet = move |node| MultiPaxos::new(node).quorums(quorums.0, quorums.1).timing(1e5, 2e5);
+        let quiet =
+            move |node| MultiPaxos::new(node).quorums(quorums.0, quorums.1).timing(1e5, 2e5);
         let scenario = Scenario::nodes(nodes).clients(1).until(20_000.0);
         let means = replicate(20, |run| {
             let run = System::of(nodes, quiet).outcome(&scenario, run);

@@ -3,8 +3,8 @@
 
 use crate::availability;
 use crate::said::each_says;
-use pillars_core::sim::Distribution;
 use crate::seeds::{first_failure, wrong};
+use pillars_core::sim::Distribution;
 use pillars_tools::actor::System;
 use pillars_tools::cluster::Scenario;
 use pillars_tools::fuzz::Nemesis;
@@ -47,7 +47,8 @@ fn sound_variants_survive_every_nemesis() {
     for (nodes, share) in [(5, 1), (3, 4), (4, 4)] {
         let nemesis = Nemesis::new(nodes);
         for (name, replica) in SOUND {
-            let found = first_failure(|seed| nemesis.run(seed), replica, 0..seeds().div_ceil(share));
+            let found =
+                first_failure(|seed| nemesis.run(seed), replica, 0..seeds().div_ceil(share));
             assert!(found.is_none(), "{name}, {nodes} nodes: {found:#?}");
         }
     }
@@ -134,8 +135,9 @@ fn every_mistake_is_found_by_its_trap() {
 /// What is found is what the trap is about.
 #[test]
 fn mistakes_break_what_the_thesis_says_they_break() {
-    let what =
-        |trap: &FaultSchedule| first_failure(|_| trap.scenario.clone(), trap.broken, 0..1_000).unwrap().what;
+    let what = |trap: &FaultSchedule| {
+        first_failure(|_| trap.scenario.clone(), trap.broken, 0..1_000).unwrap().what
+    };
     for (trap, broken) in [
         (FaultSchedule::earlier_terms(), "leader completeness"),
         (FaultSchedule::short_quorums(), "leader completeness"),
@@ -296,7 +298,10 @@ fn a_shaken_bridge_finds_forgotten_votes() {
         let found = first_failure(|seed| shaking.run(seed), forgetful, 0..1_000);
         let found = found.unwrap_or_else(|| panic!("{nodes} nodes: not found"));
         assert!(found.what.starts_with("election safety"), "{}", found.what);
-        assert!(first_failure(|seed| shaking.run(seed), Raft::new, 0..200).is_none(), "{nodes} nodes");
+        assert!(
+            first_failure(|seed| shaking.run(seed), Raft::new, 0..200).is_none(),
+            "{nodes} nodes"
+        );
         let plain = Nemesis::new(nodes);
         assert!(first_failure(|seed| plain.run(seed), forgetful, 0..found.seed + 1).is_none());
     }
@@ -330,7 +335,9 @@ fn disks_that_are_lost_are_more_than_raft_promises() {
 
 #[test]
 fn bad_input_is_told() {
-    let short = || System::of(3, |node| Raft::new(node).timeouts(20.0, 40.0)).outcome(&Scenario::nodes(3), 0);
+    let short = || {
+        System::of(3, |node| Raft::new(node).timeouts(20.0, 40.0)).outcome(&Scenario::nodes(3), 0)
+    };
     type Case = (Box<dyn Fn()>, &'static str);
     let cases: Vec<Case> = vec![
         (Box::new(|| drop(Raft::new(0).timeouts(300.0, 150.0))), "it is from 300 to 150"),
@@ -347,10 +354,18 @@ fn bad_input_is_told() {
         (Box::new(|| drop(Raft::new(0).change_members(-1.0, &[0]))), "number of at least 0"),
         (Box::new(|| drop(Raft::new(0).change_members(1.0, &[64]))), "from 0 to 63, but one is 64"),
         (
-            Box::new(|| drop(System::of(3, |it| Raft::new(it).members_at_first(&[3])).outcome(&Scenario::nodes(3), 0))),
+            Box::new(|| {
+                drop(
+                    System::of(3, |it| Raft::new(it).members_at_first(&[3]))
+                        .outcome(&Scenario::nodes(3), 0),
+                )
+            }),
             "node 3 cannot be a member",
         ),
-        (Box::new(|| drop(System::of(65, Raft::new).outcome(&Scenario::nodes(65), 0))), "at most 64 nodes"),
+        (
+            Box::new(|| drop(System::of(65, Raft::new).outcome(&Scenario::nodes(65), 0))),
+            "at most 64 nodes",
+        ),
         (Box::new(|| drop(Nemesis::new(0).run(1))), "from 1 to 1000 nodes"),
         (
             Box::new(|| drop(Nemesis::new(2).shaking_bridges().run(1))),

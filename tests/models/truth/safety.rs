@@ -41,7 +41,7 @@ fn holds<R: Actor>(name: &str, nodes: usize, until: f64, replica: impl Fn(usize)
         let found = first_failure(scenario, &replica, seeds.clone());
         assert!(found.is_none(), "{name}, {kind}: {found:#?}");
         let first = scenario(seeds.start);
-let run = system_for(&first, &replica).outcome(&first, 0);
+        let run = system_for(&first, &replica).outcome(&first, 0);
         answered += run.history.operations().iter().filter(|it| it.reply().is_some()).count();
     }
     // Who is silent is safe, too. (Eager proposers may duel for as long as the run is.)

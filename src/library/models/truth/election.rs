@@ -1,9 +1,9 @@
 //! Leader election as an object that clients can call.
 
 use pillars_core::sim::Rng;
+use pillars_protocol::encoded;
 use pillars_protocol::tools::cluster::{Workload, measured_here};
 use pillars_protocol::tools::consistency::{History, Specification, judged_here};
-use pillars_protocol::encoded;
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
 

@@ -9,7 +9,7 @@ use super::property::{Breach, Monitor};
 use super::roles::Roles;
 use super::states::States;
 use super::value::Value;
-use crate::cluster::{Request, FaultKind};
+use crate::cluster::{FaultKind, Request};
 use crate::guarantees::{Fuzzer, Liveness, Marks, Promises};
 use pillars_core::sim::Rng;
 use std::any::{Any, TypeId};

@@ -1,8 +1,8 @@
 //! The object of a system that has no clients.
 
 use crate::cluster::{Workload, measured_here};
-use pillars_history::consistency::{History, Specification, judged_here};
 use pillars_core::sim::Rng;
+use pillars_history::consistency::{History, Specification, judged_here};
 
 /// The `Object` of a protocol that nobody calls, such as an election. Its guarantees are invariants.
 ///

@@ -2,7 +2,7 @@
 //! simulator, the model checker, a replay and a real process differ only in the events that they give it.
 
 use super::disk::{Change, Disk};
-use super::io::{Effect, Io, Output, TimerSetting, Timer};
+use super::io::{Effect, Io, Output, Timer, TimerSetting};
 use super::program::{Cause, Program};
 use super::roles::Roles;
 use super::surroundings::Surroundings;

@@ -4,9 +4,9 @@ use super::interface::Service;
 use super::ledger::{Entry, Ledger};
 use super::value::Value;
 use crate::cluster::{Kinds, Request, is_read, retention};
-use pillars_history::consistency::{History, Retention};
 use crate::guarantees::{Consistency, Undecided};
 use pillars_core::sim::Rng;
+use pillars_history::consistency::{History, Retention};
 use std::marker::PhantomData;
 
 pub(crate) trait Object: Send + Sync {

@@ -31,4 +31,3 @@ pub(crate) trait Program: Send + Sync {
     /// Replaces the memory by an encoded one. Returns whether the bytes are valid.
     fn decode(&mut self, bytes: &[u8]) -> bool;
 }
-

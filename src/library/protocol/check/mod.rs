@@ -4,9 +4,10 @@ mod actors;
 mod gaps;
 mod models;
 
-pub use models::rule_search;
-pub use actors::{ModelCheck, StateSearch, Bounds, Coverage, SearchEnd};
-pub use models::{Condition, Demand, Explored, Finding, Found, Path, Verdict, Happening, Model, PathOf, ModelChecker, explored_here, explored};
+pub use actors::{Bounds, Coverage, ModelCheck, SearchEnd, StateSearch};
 pub(crate) use actors::{Stages, try_superseding};
-
-
+pub use models::rule_search;
+pub use models::{
+    Condition, Demand, Explored, Finding, Found, Happening, Model, ModelChecker, Path, PathOf,
+    Verdict, explored, explored_here,
+};

@@ -25,29 +25,29 @@ mod violation;
 mod watched;
 mod workload;
 
-pub use faults::FaultKind;
-pub use scenario::{Scenario, Conditions};
-pub use workload::{Workload, measured_here, unordered, Facts, Misses, Spread, judge};
-pub use logs::{LogEntry, LogChange, logs_at};
-pub use request::Request;
-pub use setting::Setting;
-pub use violation::{Broken, note_place_of_panic};
-pub use recording::{NodeView, Cause, Countdown, Moment, Recording, Sent};
-pub use trace::{SpaceTime, Arrow, During, LocalEvent};
-pub use outcome::{Outcome, Asked};
-pub use results::{ScenarioResults, overloaded_disk, observed, Measured, Visibility};
-pub(crate) use faults::{Pace, Swarm, Timers, Theme, Attack, log_uniform, shuffled};
-pub(crate) use violation::{NO_INVENTION, caught, FLOODS, panicked, PANICS, RETURNS};
-pub(crate) use workload::{Kinds, kind_of, is_read, retention, KEPT, Calls, Load, Menu, Clients, varied, Asking};
-pub(crate) use watched::{Seen, Watched, Debt};
-pub(crate) use network::{variant_of, Messages};
 pub(crate) use audit::{Auditor, Indexes, REPLACED};
+pub use faults::FaultKind;
+pub(crate) use faults::{Attack, Pace, Swarm, Theme, Timers, log_uniform, shuffled};
 pub(crate) use logs::Logs;
-pub(crate) use trace::{arrow_label, brief};
-pub(crate) use run::{Plan, Ended, carry_out};
-pub(crate) use protocol::Protocol;
-pub(crate) use schedule::Schedule;
-pub(crate) use turn::{Input, SYNC, Turn};
+pub use logs::{LogChange, LogEntry, logs_at};
+pub(crate) use network::{Messages, variant_of};
 pub(crate) use nodes::Nodes;
-
-
+pub use outcome::{Asked, Outcome};
+pub(crate) use protocol::Protocol;
+pub use recording::{Cause, Countdown, Moment, NodeView, Recording, Sent};
+pub use request::Request;
+pub use results::{Measured, ScenarioResults, Visibility, observed, overloaded_disk};
+pub(crate) use run::{Ended, Plan, carry_out};
+pub use scenario::{Conditions, Scenario};
+pub(crate) use schedule::Schedule;
+pub use setting::Setting;
+pub use trace::{Arrow, During, LocalEvent, SpaceTime};
+pub(crate) use trace::{arrow_label, brief};
+pub(crate) use turn::{Input, SYNC, Turn};
+pub use violation::{Broken, note_place_of_panic};
+pub(crate) use violation::{FLOODS, NO_INVENTION, PANICS, RETURNS, caught, panicked};
+pub(crate) use watched::{Debt, Seen, Watched};
+pub(crate) use workload::{
+    Asking, Calls, Clients, KEPT, Kinds, Load, Menu, is_read, kind_of, retention, varied,
+};
+pub use workload::{Facts, Misses, Spread, Workload, judge, measured_here, unordered};

@@ -1,12 +1,12 @@
 //! The interface between the simulator and the code of the nodes. It has no type parameters, so the simulator is compiled
 //! once, with optimisation, whichever protocol it runs.
 
-use super::workload::Clients;
 use super::logs::Logs;
 use super::recording::NodeView;
 use super::setting::Setting;
 use super::turn::{Input, Turn};
 use super::watched::Watched;
+use super::workload::Clients;
 use pillars_core::sim::Rng;
 
 /// The maximum number of messages in flight. Without this limit, a protocol that answers each message with several

@@ -1,14 +1,14 @@
 //! The result of one run.
 
-use super::violation::Broken;
-use super::scenario::{Demand, Supply};
 use super::faults::Fault;
 use super::logs::{LogChange, LogEntry, logs_at};
 use super::packed_reads::PackedReads;
 use super::recording::Recording;
+use super::scenario::{Demand, Supply};
+use super::violation::Broken;
 use super::watched::Watched;
-use pillars_history::consistency::{ConsistencyChecker, History, Specification};
 use pillars_core::traffic::{Frame, Occupancy};
+use pillars_history::consistency::{ConsistencyChecker, History, Specification};
 use std::fmt;
 use std::sync::Arc;
 

@@ -2,12 +2,12 @@
 
 use super::as_other;
 use crate::cluster::Request;
-use pillars_history::consistency::{Committed, Transaction, 
-    CounterCall, CounterReply, KeyValueCall, MultiValueReply, QueueCall, QueueReply, RegisterCall,
-    RegisterReply, SetCall, SetReply,
-};
 use crate::encoded;
-use std::collections::BTreeSet;
+use pillars_history::consistency::{
+    Committed, CounterCall, CounterReply, KeyValueCall, MultiValueReply, QueueCall, QueueReply,
+    RegisterCall, RegisterReply, SetCall, SetReply, Transaction,
+};
+use std::collections::{BTreeMap, BTreeSet};
 
 as_other! {
     Request, usize, |it| it.number(), |it| Some(Self::numbered(it));

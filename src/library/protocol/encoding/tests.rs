@@ -1,6 +1,6 @@
 use super::Data;
-use pillars_history::consistency::*;
 use crate::data;
+use pillars_history::consistency::*;
 use std::collections::BTreeSet;
 
 data! {

@@ -2,15 +2,15 @@
 //! violated, each with a short run that shows the violation.
 
 use super::probe::Abilities;
-use crate::guarantees::{Consistency, Fuzzer, Fate, Successes, Judgement};
 use super::report::{Case, Mistake, Shown};
 use super::trial::{Trial, partial_partition};
 use super::violations::{Judge, Violation};
-use crate::cluster::{panicked, Kinds, PANICS, Protocol, Scenario, Seen, Workload, retention};
-use pillars_history::consistency::Retention;
+use crate::cluster::{Kinds, PANICS, Protocol, Scenario, Seen, Workload, panicked, retention};
+use crate::guarantees::{Consistency, Fate, Fuzzer, Judgement, Successes};
 use pillars_core::number::grouped;
 use pillars_core::sim::replicate;
 use pillars_core::sorting::SharedSort as _;
+use pillars_history::consistency::Retention;
 use std::cmp::Reverse;
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -5,7 +5,7 @@
 //! states for ever. So here the nodes settle in rounds: all timers that are due together fire, and then all messages arrive.
 
 use crate::actor::Design;
-use crate::replay::{Shrinker, Action, Ending, Step, World};
+use crate::replay::{Action, Ending, Shrinker, Step, World};
 use std::collections::BTreeMap;
 
 /// The most steps in which the rounds must come back to a state, and in which a read must be answered.

@@ -1,14 +1,14 @@
 //! A system under the fuzzer.
 
+use super::campaign::{ReplicaCheck, Tested};
 use super::crossing::Crossing;
-use crate::actor::{Design, EVERY_CALL, Menu, Service, Value};
-use crate::replay::{Replay, Starved, Action, Ending, Step, Walked, Walks, World};
-use crate::check::{Stages, try_superseding};
+use super::report::{Lack, Mistake, Shown};
 use super::thinned::Thinned;
+use crate::actor::{Design, EVERY_CALL, Menu, Service, Value};
+use crate::check::{Stages, try_superseding};
 use crate::cluster::{Broken, FLOODS, KEPT, RETURNS, Schedule, varied};
 use crate::guarantees::Consistency;
-use super::report::{Lack, Mistake, Shown};
-use super::campaign::{ReplicaCheck, Tested};
+use crate::replay::{Action, Ending, Replay, Starved, Step, Walked, Walks, World};
 use pillars_core::sim::Rng;
 use std::ops::Deref;
 use std::sync::Arc;

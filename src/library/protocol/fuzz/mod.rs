@@ -14,12 +14,10 @@ mod thinned;
 mod trial;
 mod violations;
 
-pub use fuzzed::Fuzzed;
 pub use campaign::{ReplicaCheck, Tried};
+pub use fuzzed::Fuzzed;
 pub use nemesis::Nemesis;
 pub use report::Mistake;
-pub use trial::Trial;
-pub(crate) use simulated::mark_inventions;
 pub(crate) use shrink::shortened;
-
-
+pub(crate) use simulated::mark_inventions;
+pub use trial::Trial;

@@ -1,7 +1,10 @@
 //! Finds out, in a few runs, how fast a protocol is and what it supports.
 
+use crate::cluster::{
+    FaultKind, Indexes, Outcome, Pace, Protocol, REPLACED, Scenario, Swarm, Theme, Timers,
+    Workload, panicked,
+};
 use crate::guarantees::Fuzzer;
-use crate::cluster::{panicked, FaultKind, Indexes, Outcome, Pace, Protocol, REPLACED, Scenario, Swarm, Theme, Timers, Workload};
 use pillars_core::sim::{Distribution, Rng};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 

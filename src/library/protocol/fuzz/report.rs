@@ -1,11 +1,13 @@
 //! Turns a failing run into the report of a mistake.
 
 use super::diagram::{essentials, from_request};
-use crate::guarantees::Fuzzer;
 use super::shrink::shortened;
 use super::trial::Trial;
 use super::violations::{Judge, Violation};
-use crate::cluster::{FLOODS, FaultKind, Kinds, LogChange, Outcome, Protocol, Scenario, Schedule, SpaceTime, Workload};
+use crate::cluster::{
+    FLOODS, FaultKind, Kinds, LogChange, Outcome, Protocol, Scenario, Schedule, SpaceTime, Workload,
+};
+use crate::guarantees::Fuzzer;
 
 /// A property that a node violated, with a run that shows the violation.
 #[derive(Clone, Debug)]

@@ -1,7 +1,7 @@
 //! Judges simulated runs by the promise of eventual consistency.
 
-use crate::guarantees::{Undecided, not_valid, Consistency};
 use crate::cluster::{Broken, Outcome, Workload};
+use crate::guarantees::{Consistency, Undecided, not_valid};
 use pillars_core::doubt::{Cause, Doubt};
 
 /// Marks each run in which a read invents a value as broken, if the model is eventual consistency.

@@ -5,9 +5,9 @@
 //! only hastens a failure: before a system passes, its long runs are repeated with a check after every step.
 
 use crate::actor::{Condition, Design, Service};
-use crate::simulate::Simulation;
-use crate::replay::Step;
 use crate::cluster::{Outcome, Protocol, Scenario, Schedule, SpaceTime};
+use crate::replay::Step;
+use crate::simulate::Simulation;
 use pillars_core::sim::replicate::in_parallel;
 use std::marker::PhantomData;
 use std::sync::atomic::AtomicUsize;

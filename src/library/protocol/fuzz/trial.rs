@@ -1,9 +1,9 @@
 //! The kinds of fault with which a node is tested, and their scenarios. Times are in the units of a run's pace.
 
-use crate::guarantees::{DRIFT, Fuzzer};
 use super::nemesis::Nemesis;
 use super::probe::Abilities;
 use crate::cluster::{Attack, FaultKind, Scenario, Swarm, Theme, log_uniform};
+use crate::guarantees::{DRIFT, Fuzzer};
 use pillars_core::sim::{Distribution, Rng};
 
 /// A kind of fault with which the fuzzer tests a protocol.

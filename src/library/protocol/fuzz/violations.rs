@@ -1,10 +1,16 @@
 //! The promises by which the fuzzer judges a single run.
 
-use crate::guarantees::{ANSWERED, AVAILABLE, PARTIAL, RECOVERS, CHECKER, Consistency, Fuzzer, Liveness, Inconsistency, Undecided};
 use super::trial::Trial;
-use crate::cluster::{Asked, Broken, Debt, FLOODS, FaultKind, KEPT, Kinds, Outcome, REPLACED, RETURNS, Scenario, Workload, is_read, kind_of, retention};
-use pillars_history::consistency::{Operation, Retention};
+use crate::cluster::{
+    Asked, Broken, Debt, FLOODS, FaultKind, KEPT, Kinds, Outcome, REPLACED, RETURNS, Scenario,
+    Workload, is_read, kind_of, retention,
+};
+use crate::guarantees::{
+    ANSWERED, AVAILABLE, CHECKER, Consistency, Fuzzer, Inconsistency, Liveness, PARTIAL, RECOVERS,
+    Undecided,
+};
 use pillars_core::sorting::SharedSort as _;
+use pillars_history::consistency::{Operation, Retention};
 
 /// A property that a run violates.
 pub(super) struct Violation {

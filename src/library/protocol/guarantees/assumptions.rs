@@ -1,10 +1,12 @@
 //! What a protocol promises, and under which faults.
 
-use super::explain::{Inconsistency, Undecided, not_causal, not_linearizable, not_sequential, not_valid};
+use super::explain::{
+    Inconsistency, Undecided, not_causal, not_linearizable, not_sequential, not_valid,
+};
 use crate::cluster::{FaultKind, Pace, Scenario, Swarm, Workload};
-use pillars_history::consistency::{ConsistencyChecker, History, ReadValidity};
 use pillars_core::checks::within;
 use pillars_core::sim::Distribution;
+use pillars_history::consistency::{ConsistencyChecker, History, ReadValidity};
 
 /// The names of the liveness properties that concern clients.
 pub(crate) const ANSWERED: &str = "all requests are answered while nothing is wrong";
@@ -14,7 +16,6 @@ pub(crate) const PARTIAL: &str = "there is progress during a partial partition";
 
 /// The maximum drift of a clock: 0.2 lets a clock run 20 % fast or slow.
 pub(crate) const DRIFT: f64 = 0.2;
-
 
 /// The checker for the many histories of a search, which gives up sooner than usual.
 pub(crate) const CHECKER: ConsistencyChecker = ConsistencyChecker::new().limit(100_000);

@@ -1,7 +1,10 @@
 //! Finds the operations of a history that violate a consistency model, and says what is wrong with them.
 
 use crate::cluster::Workload;
-use pillars_history::consistency::{BadPattern, Causal, ConsistencyChecker, End, Event, EventKind, History, ReadValidity, Sequential, Specification, Verdict};
+use pillars_history::consistency::{
+    BadPattern, Causal, ConsistencyChecker, End, Event, EventKind, History, ReadValidity,
+    Sequential, Specification, Verdict,
+};
 
 type HistoryOf<O> = History<<O as Specification>::Call, <O as Specification>::Reply>;
 

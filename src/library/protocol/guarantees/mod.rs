@@ -6,11 +6,11 @@ pub mod liveness;
 mod successes;
 pub mod verdict;
 
-pub use assumptions::{Liveness, Consistency};
-pub(crate) use assumptions::{Fuzzer, ANSWERED, AVAILABLE, RECOVERS, DRIFT, PARTIAL, CHECKER};
-pub(crate) use liveness::{Marks, Promises, Obligations, Premise, Promise, members, MOST, never_applied};
+pub(crate) use assumptions::{ANSWERED, AVAILABLE, CHECKER, DRIFT, Fuzzer, PARTIAL, RECOVERS};
+pub use assumptions::{Consistency, Liveness};
+pub(crate) use explain::{Inconsistency, Undecided, listed, not_valid};
+pub(crate) use liveness::{
+    MOST, Marks, Obligations, Premise, Promise, Promises, members, never_applied,
+};
 pub(crate) use successes::{Fate, Successes, quoted};
-pub(crate) use explain::{Undecided, listed, not_valid, Inconsistency};
 pub(crate) use verdict::{Judgement, Sign};
-
-

@@ -2,9 +2,9 @@
 
 use super::groups::{GROUPS, SHARDS, first_owner, shard_of};
 use super::objects::{ShardCall, StoreCall};
-use crate::actor::Transaction;
 use crate::cluster::{Asking, Load, shuffled};
 use pillars_core::sim::Rng;
+use pillars_history::consistency::Transaction;
 use std::sync::Arc;
 
 /// The most keys that each client reads at the end.

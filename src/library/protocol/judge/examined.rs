@@ -1,13 +1,13 @@
 //! What the judge of the labs needs of a system.
 
-use crate::actor::{Design, EVERY_CALL, Service, Policy, Value};
 use super::independence::Lives;
-use crate::simulate::{Observer, simulate, Simulation};
-use crate::replay::{Replay, Starved, Walks};
-use crate::system::System;
 use super::usage::Usage;
+use crate::actor::{Design, EVERY_CALL, Policy, Service, Value};
 use crate::cluster::{Asking, Calls, Load, Outcome, Plan, Scenario, Schedule};
 use crate::guarantees::Consistency;
+use crate::replay::{Replay, Starved, Walks};
+use crate::simulate::{Observer, Simulation, simulate};
+use crate::system::System;
 use pillars_core::sim::Rng;
 use std::sync::Arc;
 

@@ -2,10 +2,10 @@
 //! next crash, is repeated alone, the latest first. State that the nodes keep in a `static` or a file then differs from what
 //! they saw in the run, and so do their outputs.
 
-use crate::actor::{Design, Output, Event, Node, checked, Surroundings};
-use crate::simulate::Observer;
-use crate::replay::Given;
+use crate::actor::{Design, Event, Node, Output, Surroundings, checked};
 use crate::encoding::Data;
+use crate::replay::Given;
+use crate::simulate::Observer;
 use pillars_core::numbering::hash_of;
 use pillars_core::watchdog::Watch;
 

@@ -24,5 +24,3 @@ pub use objects::{ShardCall, ShardSpec, StoreCall, StoreSpec};
 pub use run::{Examination, Failure};
 pub use solution::{Running, Solution};
 pub use stage::{Heading, Judged};
-
-

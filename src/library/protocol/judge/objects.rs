@@ -2,10 +2,10 @@
 
 use super::groups::{GROUPS, NAMES, SHARDS};
 use crate::cluster::{Workload, measured_here};
-use pillars_history::consistency::{Hint, History, Specification, judged_here};
 use crate::encoded;
 use pillars_core::popularity::Popularity;
 use pillars_core::sim::Rng;
+use pillars_history::consistency::{Hint, History, Specification, judged_here};
 use std::fmt::{self, Display};
 
 /// The key-value store of labs 1 to 3. Every key holds 0 at first, and the reply to a [`StoreCall`]

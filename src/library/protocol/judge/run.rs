@@ -3,14 +3,16 @@
 use super::budget::{Budget, Figure};
 use super::faults::Layout;
 use crate::actor::{EVERY_CALL, Service};
+use crate::cluster::{
+    FLOODS, Indexes, Load, Outcome, Pace, Protocol, RETURNS, Scenario, Schedule, Timers,
+};
+use crate::fuzz::shortened;
 use crate::replay::Replay;
 use crate::simulate::Simulation;
 use crate::system::System;
-use crate::cluster::{FLOODS, Indexes, Load, Outcome, Pace, Protocol, RETURNS, Scenario, Schedule, Timers};
-use pillars_history::consistency::History;
-use crate::fuzz::shortened;
 use pillars_core::number::grouped;
 use pillars_core::sim::Rng;
+use pillars_history::consistency::History;
 
 /// The time in which all calls must be answered once the final reads have begun, in milliseconds.
 const RECOVERY: f64 = 5_000.0;

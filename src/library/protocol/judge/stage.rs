@@ -2,13 +2,13 @@
 
 use super::budget::Figure;
 use super::calls::Calls;
+use super::examined::Walking;
 use super::faults::{CLIENTS, CROWD, Layout};
 use super::run::{Examination, Failure, Run};
 use super::trials::{Object, calm, everything};
 use crate::check::Bounds;
-use crate::system::System;
-use super::examined::Walking;
 use crate::cluster::{Timers, caught};
+use crate::system::System;
 use pillars_core::sim::Rng;
 use pillars_core::sim::replicate::in_parallel;
 

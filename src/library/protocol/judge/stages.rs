@@ -7,8 +7,8 @@ use super::run::Run;
 use super::stage::{Heading, Stage, Trial, Walks};
 use super::trials::*;
 use crate::check::Bounds;
-use crate::actor::TransactionSpec;
 use pillars_core::sim::Rng;
+use pillars_history::consistency::TransactionSpec;
 
 impl<O: Object> Stage<O> {
     const fn new(name: &'static str, points: usize, next_step: &'static str) -> Self {

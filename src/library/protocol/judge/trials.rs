@@ -7,8 +7,8 @@ use super::groups::{GROUPS, NAMES, SHARDS, first_owner};
 use super::objects::{ShardCall, ShardSpec, StoreCall};
 use super::run::Run;
 use crate::actor::Service;
-use crate::cluster::{FaultKind, Load, Scenario, log_uniform, shuffled};
 use crate::cluster::FaultKind::*;
+use crate::cluster::{FaultKind, Load, Scenario, log_uniform, shuffled};
 use pillars_core::sim::{Distribution, Rng};
 
 /// The object of a lab.

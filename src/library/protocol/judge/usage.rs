@@ -1,6 +1,6 @@
 //! The bytes that the nodes of a run keep, send and write, in the encoding of `data!`.
 
-use crate::actor::{Change, Output, Event, Node, Surroundings, Value};
+use crate::actor::{Change, Event, Node, Output, Surroundings, Value};
 use crate::simulate::Observer;
 
 /// A node is measured after one in so many of its steps. The number is prime, so that it keeps no rhythm with a protocol.

@@ -1,7 +1,7 @@
 //! The space-time diagram of a run without time. Its axis counts steps.
 
-use crate::actor::{Design, Output, Node, Roles};
 use super::step::{Action, Ending, Step};
+use crate::actor::{Design, Node, Output, Roles};
 use crate::cluster::{Arrow, During, LocalEvent, SpaceTime, arrow_label, brief};
 use pillars_core::sorting::SharedSort as _;
 

@@ -1,15 +1,17 @@
 //! How a run without time goes on for ever, and the promise of progress that it breaks by doing so.
 
-use crate::actor::{Breach, EVERY_CALL};
 use super::step::{Action, Ending, Step};
 use super::world::{Call, World};
+use crate::actor::{Breach, EVERY_CALL};
 use crate::cluster::KEPT;
-use pillars_history::consistency::Retention;
 use crate::encoding::Data;
-use crate::guarantees::{ANSWERED, AVAILABLE, Consistency, Liveness, RECOVERS, Obligations, Premise, Promise, members};
+use crate::guarantees::{
+    ANSWERED, AVAILABLE, Consistency, Liveness, Obligations, Premise, Promise, RECOVERS, members,
+};
 use pillars_core::number::grouped;
 use pillars_core::numbering::hash_of;
 use pillars_core::sim::Rng;
+use pillars_history::consistency::Retention;
 use std::collections::BTreeMap;
 
 /// The steps without faults after which a run that neither rests nor repeats itself counts as stuck.

@@ -14,17 +14,16 @@ mod views;
 mod walk;
 mod world;
 
-pub use moves::{NextStep, StepKind};
-pub use views::StepView;
-pub(crate) use step::{Step, Action, Given, Ending};
-pub(crate) use world::World;
-pub(crate) use starved::Starved;
-pub(crate) use walk::{Walked, Walks};
-pub(crate) use shrink::Shrinker;
-pub(crate) use timetable::{Timetable, Occasion};
 pub(crate) use ending::PATIENCE;
 pub(crate) use links::Fate;
-
+pub use moves::{NextStep, StepKind};
+pub(crate) use shrink::Shrinker;
+pub(crate) use starved::Starved;
+pub(crate) use step::{Action, Ending, Given, Step};
+pub(crate) use timetable::{Occasion, Timetable};
+pub use views::StepView;
+pub(crate) use walk::{Walked, Walks};
+pub(crate) use world::World;
 
 use crate::actor::{Design, Entry, Ledger, Node, States};
 use crate::cluster::{Broken, FaultKind, NodeView, SpaceTime};
@@ -32,10 +31,6 @@ use crate::guarantees::{Judgement, Sign};
 use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
-
-
-
-
 
 /// The most steps that one line “all messages arrive” stands for.
 const MOST: usize = 2_000;

@@ -1,9 +1,9 @@
 //! The steps that are possible in a run without time, and their lines in a schedule.
 
 use super::links::Fate;
-use crate::actor::checked;
 use super::step::{Action, Given, Step};
 use super::world::World;
+use crate::actor::checked;
 use std::collections::BTreeSet;
 
 /// The most variants of a step that are offered for the choices of its handler.

@@ -1,11 +1,11 @@
 //! The record of a run without time, for its moving picture.
 
-use crate::actor::{Collector, Entry};
-use super::links::Fate;
 use super::Replay;
+use super::links::Fate;
 use super::step::{Action, Step};
 use super::views::StepView;
 use super::world::World;
+use crate::actor::{Collector, Entry};
 use crate::cluster::{Cause, Countdown, Moment, Recording, Sent};
 use crate::guarantees::Consistency;
 

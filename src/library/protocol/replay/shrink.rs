@@ -3,11 +3,11 @@
 //! A step names its message exactly. Without an early request all later indexes of a log are different, so no later step
 //! is possible. Here a step stands for whatever its sender now sends in the same place (Scott and others, 2016).
 
-use crate::actor::{Design, Timer, Node};
-use super::links::Letter;
 use super::Replay;
+use super::links::Letter;
 use super::step::{Action, Step};
 use super::world::World;
+use crate::actor::{Design, Node, Timer};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What a step receives if the step that sent its message is gone.

@@ -1,10 +1,10 @@
 //! Turns a run that lacks progress into a short schedule that shows it.
 
-use crate::actor::Design;
 use super::ending::PATIENCE;
 use super::shrink::Shrinker;
 use super::step::{Action, Ending, Step};
 use super::world::World;
+use crate::actor::Design;
 use crate::guarantees::{ANSWERED, AVAILABLE, RECOVERS, members};
 
 /// The most steps in which the nodes settle before a new request, and that show how a run without end begins.

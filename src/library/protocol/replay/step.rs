@@ -1,7 +1,7 @@
 //! The steps of a run without time, and their text.
 
-use crate::actor::{Design, Timer, Event, Surroundings, Value};
 use super::links::Letter;
+use crate::actor::{Design, Event, Surroundings, Timer, Value};
 use crate::cluster::Request;
 
 /// What happens to a node in a step.

@@ -4,9 +4,9 @@
 //! may be random, a request comes at any time, and a clock may drift. A *zone* has all that is known about them, as a bound on
 //! the difference of each two (Dill, 1989). Equal zones allow the same futures, so a search can go through all of them.
 
-use crate::actor::{Design, TimerSetting, Timer};
-use crate::guarantees::DRIFT;
+use crate::actor::{Design, Timer, TimerSetting};
 use crate::cluster::FaultKind;
+use crate::guarantees::DRIFT;
 
 /// The most nodes whose timers are ordered. A zone grows with the square of its timers.
 const MOST: usize = 50;

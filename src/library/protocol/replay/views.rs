@@ -1,8 +1,8 @@
 //! The nodes and the steps of a run without time, in words.
 
-use crate::actor::{Design, Change, Effect, Output, Entry, Node};
 use super::step::{Action, Step};
 use super::world::World;
+use crate::actor::{Change, Design, Effect, Entry, Node, Output};
 use crate::cluster::NodeView;
 use std::collections::BTreeMap;
 

@@ -1,11 +1,14 @@
 //! A run without time, in which somebody else chooses each step: a reader, a schedule or a checker.
 
-use crate::actor::{Breach, Design, Effect, Output, Timer, Ledger, Event, Node, checked, replayed, Monitor, States, Surroundings, Value};
 use super::drawing::Drawing;
 use super::links::{Fate, Letter, arriving, vanishing};
 use super::step::{Action, Given, Step};
 use super::timetable::{Occasion, Timetable};
-use crate::cluster::{Auditor, Indexes, LogEntry, Logs, REPLACED, Request, Seen, FaultKind};
+use crate::actor::{
+    Breach, Design, Effect, Event, Ledger, Monitor, Node, Output, States, Surroundings, Timer,
+    Value, checked, replayed,
+};
+use crate::cluster::{Auditor, FaultKind, Indexes, LogEntry, Logs, REPLACED, Request, Seen};
 use crate::guarantees::Obligations;
 use pillars_core::sim::Rng;
 use pillars_core::watchdog::Watch;

@@ -1,6 +1,6 @@
 //! What a simulated run of a system owes, and what has happened in it.
 
-use crate::actor::{Design, EVERY_CALL, Output, Event, Node, States, Surroundings};
+use crate::actor::{Design, EVERY_CALL, Event, Node, Output, States, Surroundings};
 use crate::cluster::{Debt, Request, Scenario, Seen, Timers, Watched};
 use crate::guarantees::{Obligations, members};
 use std::collections::BTreeMap;

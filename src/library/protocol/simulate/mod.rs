@@ -5,15 +5,13 @@ mod nodes;
 mod observer;
 mod syncs;
 
-pub(crate) use observer::Observer;
 pub(crate) use nodes::simulate;
-
+pub(crate) use observer::Observer;
 
 use crate::actor::{Design, Service};
-use crate::replay::{Step, World};
 use crate::cluster::{Calls, Load, Menu, Outcome, Plan, Protocol, Scenario, Schedule, SpaceTime};
+use crate::replay::{Step, World};
 use std::sync::Arc;
-
 
 pub(crate) struct Simulation<'a, O: Service> {
     pub(crate) design: &'a Arc<Design>,

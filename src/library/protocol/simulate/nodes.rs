@@ -1,11 +1,16 @@
 //! The adapter through which the simulator runs the nodes of a system.
 
-use crate::actor::{Breach, Design, Service, Output, Event, Node, silently, Monitor, States, Surroundings, Value};
 use super::account::Account;
 use super::observer::Observer;
-use crate::replay::{Action, Given, Step};
 use super::syncs::WaitingSyncs;
-use crate::cluster::{Calls, Clients, Ended, Input, LogEntry, Logs, Messages, NodeView, Nodes, Plan, Request, SYNC, Setting, Turn, Watched, carry_out};
+use crate::actor::{
+    Breach, Design, Event, Monitor, Node, Output, Service, States, Surroundings, Value, silently,
+};
+use crate::cluster::{
+    Calls, Clients, Ended, Input, LogEntry, Logs, Messages, NodeView, Nodes, Plan, Request, SYNC,
+    Setting, Turn, Watched, carry_out,
+};
+use crate::replay::{Action, Given, Step};
 use pillars_core::sim::Rng;
 
 /// The clients' operations, with calls and replies as values.

@@ -1,6 +1,6 @@
 //! Somebody who watches each step of a simulated run.
 
-use crate::actor::{Output, Event, Node, Surroundings};
+use crate::actor::{Event, Node, Output, Surroundings};
 
 pub(crate) trait Observer {
     /// The node with this number is about to handle an event.

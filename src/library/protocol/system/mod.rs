@@ -5,18 +5,20 @@ mod short_forms;
 
 pub use probe::{Probe, Stop};
 
-
-use crate::actor::{Condition, Design, Goal, Actor, Service, Ledger, Make, Node, Typed, history, Policy, program_of, Monitor, NODE, States, Value, short};
-use crate::fuzz::{Fuzzed, mark_inventions};
-use crate::replay::Replay;
+use crate::actor::{
+    Actor, Condition, Design, Goal, Ledger, Make, Monitor, NODE, Node, Policy, Service, States,
+    Typed, Value, history, program_of, short,
+};
 use crate::check::{ModelCheck, StateSearch};
-use crate::simulate::Simulation;
-use crate::cluster::{Outcome, Protocol, Scenario, ScenarioResults, SpaceTime, FaultKind};
-use pillars_history::consistency::History;
+use crate::cluster::{FaultKind, Outcome, Protocol, Scenario, ScenarioResults, SpaceTime};
 use crate::encoding::Data;
+use crate::fuzz::{Fuzzed, mark_inventions};
 use crate::guarantees::{Consistency, Fuzzer, Liveness, MOST, Premise, Promise, Promises};
+use crate::replay::Replay;
+use crate::simulate::Simulation;
 use pillars_core::checks::within;
 use pillars_core::sim::{Rng, Trials, replicate};
+use pillars_history::consistency::History;
 use std::any::{Any, TypeId, type_name};
 use std::marker::PhantomData;
 use std::ops::Range;

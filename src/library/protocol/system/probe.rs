@@ -1,10 +1,10 @@
 //! One run of a system for the search for an outage. It is not checked for linearizability, it sees the replies that
 //! come too late for their clients, and it survives the limits of the simulator.
 
-use crate::actor::{Service, Output, Event, Node, Monitor, Surroundings};
-use crate::simulate::{Observer, simulate};
 use super::System;
+use crate::actor::{Event, Monitor, Node, Output, Service, Surroundings};
 use crate::cluster::{Calls, FLOODS, FaultKind, Plan, Scenario, caught};
+use crate::simulate::{Observer, simulate};
 use pillars_core::number::grouped;
 use pillars_core::traffic::{MOST_ATTEMPTS, Traffic};
 use std::panic::resume_unwind;

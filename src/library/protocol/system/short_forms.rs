@@ -1,7 +1,7 @@
 //! Two short forms of `System::simulate` and `System::trace`, for nodes that all have one role.
 
-use crate::actor::Actor;
 use super::System;
+use crate::actor::Actor;
 use crate::cluster::{Outcome, Scenario, ScenarioResults, SpaceTime};
 use pillars_core::sim::Trials;
 

@@ -1,7 +1,7 @@
 //! The entries of a replicated log, and the key-value store that they produce.
 
-use pillars_protocol::tools::consistency::{KeyValueCall, RegisterCall, RegisterReply};
 use pillars_protocol::encoded;
+use pillars_protocol::tools::consistency::{KeyValueCall, RegisterCall, RegisterReply};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 

@@ -1,9 +1,9 @@
 //! The consensus object: many clients propose a value, and one of the values is decided for ever.
 
 use pillars_core::sim::Rng;
+use pillars_protocol::encoded;
 use pillars_protocol::tools::cluster::{Workload, measured_here};
 use pillars_protocol::tools::consistency::{Hint, History, Specification, judged_here};
-use pillars_protocol::encoded;
 use std::fmt::{self, Display};
 
 /// The specification of a consensus object: the first proposal is decided, and every client that

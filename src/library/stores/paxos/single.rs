@@ -7,9 +7,9 @@ use super::flaw::PaxosFlaw;
 use super::learning::Learning;
 use super::validity::Validity;
 use pillars_core::checks::{not_negative, positive};
+use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::{Actor, Context, Property};
 use pillars_protocol::tools::cluster::{Request, Setting};
-use pillars_protocol::encoded;
 use std::fmt;
 
 /// A ballot number: a counter, from 1 on, and the node that began the ballot. Ballots are compared

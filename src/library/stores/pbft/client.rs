@@ -4,10 +4,10 @@
 use super::{Pbft, PbftMessage};
 use crate::paxos::Command;
 use crate::retransmission::Retransmission;
+use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::{Actor, Context};
 use pillars_protocol::tools::cluster::Request;
 use pillars_protocol::tools::consistency::{KeyValueCall, RegisterReply};
-use pillars_protocol::encoded;
 
 /// A request that has not received f + 1 equal replies yet.
 #[derive(Clone, Debug)]

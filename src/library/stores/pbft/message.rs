@@ -1,8 +1,8 @@
 //! The messages of PBFT.
 
 use crate::paxos::Command;
-use pillars_protocol::tools::consistency::RegisterReply;
 use pillars_protocol::encoded;
+use pillars_protocol::tools::consistency::RegisterReply;
 use std::fmt;
 
 /// A proof that a quorum has prepared a request in a slot. Nobody can forge it.

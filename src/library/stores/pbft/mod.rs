@@ -13,10 +13,10 @@ use crate::paxos::{Command, ReplicatedLog, SlotAgreement, SlotValidity, Store};
 use crate::retransmission::Retransmission;
 use PbftMessage::{Commit, Committed, Lacks, NewView, PrePrepare, Prepare, Reply, ViewChange};
 use client::Pending;
+use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::{Actor, Context, Property};
 use pillars_protocol::tools::cluster::{Request, Setting};
 use pillars_protocol::tools::consistency::{KeyValueCall, KeyValueSpec, RegisterReply};
-use pillars_protocol::encoded;
 use slots::Slot;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -6,10 +6,10 @@ use super::node::Raft;
 use super::settings::Reads;
 use super::store::Known;
 use crate::retransmission::Retransmission;
+use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::Context;
 use pillars_protocol::tools::cluster::Request;
 use pillars_protocol::tools::consistency::{KeyValueCall, RegisterCall, RegisterReply};
-use pillars_protocol::encoded;
 use std::collections::BTreeMap;
 
 /// A request of this node's clients that has not been answered.

@@ -8,8 +8,8 @@ use super::log::Entry;
 use super::message::RaftMessage;
 use super::node::{Raft, Role};
 use super::store::Snapshot;
-use pillars_protocol::tools::actor::Context;
 use pillars_protocol::encoded;
+use pillars_protocol::tools::actor::Context;
 use std::sync::Arc;
 
 /// A record of the write-ahead log.

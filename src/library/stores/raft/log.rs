@@ -1,8 +1,8 @@
 //! The log: the commands in their order, with their terms. A snapshot can replace its beginning.
 
 use super::members::{Members, Nodes};
-use pillars_protocol::tools::consistency::KeyValueCall;
 use pillars_protocol::encoded;
+use pillars_protocol::tools::consistency::KeyValueCall;
 
 /// An entry of a Raft log.
 #[derive(Clone, Copy, Debug, PartialEq)]

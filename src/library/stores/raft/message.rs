@@ -2,8 +2,8 @@
 
 use super::log::{ClientCommand, CommandId, Entry};
 use super::store::Snapshot;
-use pillars_protocol::tools::consistency::RegisterReply;
 use pillars_protocol::encoded;
+use pillars_protocol::tools::consistency::RegisterReply;
 use std::fmt;
 use std::sync::Arc;
 

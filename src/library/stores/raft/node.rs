@@ -10,10 +10,10 @@ use super::properties;
 use super::replication::Peer;
 use super::settings::Settings;
 use super::store::{Snapshot, Store};
+use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::{Actor, Context, Property};
 use pillars_protocol::tools::cluster::{LogEntry, Request, Setting};
 use pillars_protocol::tools::consistency::{KeyValueCall, KeyValueSpec};
-use pillars_protocol::encoded;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 

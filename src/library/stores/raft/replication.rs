@@ -6,8 +6,8 @@ use super::message::RaftMessage;
 use super::node::{Raft, Role};
 use super::settings::Reads;
 use super::store::Snapshot;
-use pillars_protocol::tools::actor::Context;
 use pillars_protocol::encoded;
+use pillars_protocol::tools::actor::Context;
 use std::sync::Arc;
 
 /// What the leader knows about another node.

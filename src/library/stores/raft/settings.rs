@@ -3,8 +3,8 @@
 use super::members::Nodes;
 use super::node::Raft;
 use pillars_core::checks::positive;
-use pillars_protocol::tools::cluster::Setting;
 use pillars_protocol::encoded;
+use pillars_protocol::tools::cluster::Setting;
 
 /// The settings of a replica.
 #[derive(Clone, Debug)]

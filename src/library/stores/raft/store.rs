@@ -2,8 +2,8 @@
 
 use super::log::{ClientCommand, Command, CommandId};
 use super::members::Members;
-use pillars_protocol::tools::consistency::{KeyValueCall, RegisterCall, RegisterReply};
 use pillars_protocol::encoded;
+use pillars_protocol::tools::consistency::{KeyValueCall, RegisterCall, RegisterReply};
 use std::collections::BTreeMap;
 
 /// The result of executing the log up to an index on an empty store.

@@ -1,11 +1,11 @@
 //! Runs without faults, in which one random call follows another. They reach the mistakes that need
 //! more requests than a complete search can afford, and show which calls a protocol refuses.
 
-use crate::actor::{Design, Value};
-use crate::replay::{Replay, Starved, Action, Ending, Step, World};
 use super::result::Bounds;
+use crate::actor::{Design, Value};
 use crate::cluster::KEPT;
 use crate::guarantees::{Consistency, Successes};
+use crate::replay::{Action, Ending, Replay, Starved, Step, World};
 use pillars_core::sim::Rng;
 use std::sync::Arc;
 

@@ -2,7 +2,7 @@
 //! crash comes at each of the first steps of a run without other faults.
 
 use crate::actor::Design;
-use crate::replay::{PATIENCE, Replay, Starved, Action, Ending, Step, World};
+use crate::replay::{Action, Ending, PATIENCE, Replay, Starved, Step, World};
 use pillars_core::sim::Rng;
 use std::sync::Arc;
 

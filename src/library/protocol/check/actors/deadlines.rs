@@ -1,9 +1,9 @@
 //! The distinct timetables of a search, by number.
 
-use crate::actor::Timer;
-use crate::replay::{Action, Occasion, Timetable, World};
 use super::reactions::Reactions;
 use super::tables::Memo;
+use crate::actor::Timer;
+use crate::replay::{Action, Occasion, Timetable, World};
 use pillars_core::numbering::{Numbering, hash_of};
 
 /// Whether the deadline of a timer is now.

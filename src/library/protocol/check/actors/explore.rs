@@ -1,11 +1,11 @@
 //! One breadth-first search for a state that breaks a promise of safety, within one set of bounds. A state is a site for each
 //! node, the history, the timetable, and the numbers of crashes and timeouts.
 
-use crate::replay::World;
 use super::result::{Bounds, SearchEnd};
 use super::sites::{Kind, Move};
 use super::space::{Limits, Look, Space};
 use super::visited::Visited;
+use crate::replay::World;
 
 /// The numbers at the end of a state that only count towards the bounds.
 pub(super) const COUNTERS: usize = 2;

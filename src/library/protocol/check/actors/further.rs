@@ -1,16 +1,16 @@
 //! What follows a model check that has found nothing: runs with crashes if the check of progress has
 //! reached none, a smaller check with varied calls, and walks under contention.
 
-use crate::actor::Design;
-use crate::check::gaps::EVERY_PROMISE;
-use crate::replay::{Replay, Action, Walks};
 use super::calm::try_calls;
 use super::crashing::try_each;
 use super::result::{ModelCheck, counted};
 use super::stages::Stages;
 use super::superseding::try_superseding;
-use crate::cluster::{Kinds, kind_of, FaultKind};
+use crate::actor::Design;
+use crate::check::gaps::EVERY_PROMISE;
+use crate::cluster::{FaultKind, Kinds, kind_of};
 use crate::guarantees::{Liveness, Successes, quoted};
+use crate::replay::{Action, Replay, Walks};
 use pillars_core::sim::Rng;
 use std::sync::Arc;
 

@@ -1,8 +1,8 @@
 //! The first sentences of a model check's verdict, which say within which bounds it holds.
 
-use crate::check::gaps::EVERY_PROMISE;
 use super::result::{Allowance, Bounds, Coverage, ModelCheck, ProgressBounds, SearchEnd, up_to};
-use crate::guarantees::{listed, Sign};
+use crate::check::gaps::EVERY_PROMISE;
+use crate::guarantees::{Sign, listed};
 
 /// The most bounds that a verdict names.
 const NAMED: usize = 3;

@@ -1,10 +1,10 @@
 //! The distinct histories of the clients in a search. Each is checked once.
 
-use crate::actor::{Design, Ledger};
-use crate::replay::Action;
 use super::reactions::Reactions;
 use super::tables::{Memo, Slices, Span};
+use crate::actor::{Design, Ledger};
 use crate::guarantees::Successes;
+use crate::replay::Action;
 use std::collections::BTreeSet;
 
 pub(super) struct Known {

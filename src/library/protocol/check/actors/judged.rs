@@ -1,11 +1,11 @@
 //! What a model check says about each promise.
 
-use crate::actor::{Design, EVERY_CALL};
-use crate::check::gaps::Gaps;
 use super::progress::Progress;
 use super::result::{Allowance, counted, up_to};
+use crate::actor::{Design, EVERY_CALL};
+use crate::check::gaps::Gaps;
 use crate::cluster::KEPT;
-use crate::guarantees::{Consistency, PARTIAL, Judgement};
+use crate::guarantees::{Consistency, Judgement, PARTIAL};
 use pillars_core::number::grouped;
 
 const NEW_CALL: &str = "a new call is answered once the nodes have settled";

@@ -26,9 +26,6 @@ mod superseding;
 mod tables;
 mod visited;
 
-
-
-
 pub use result::{Bounds, Coverage, ModelCheck, SearchEnd};
 pub use settings::StateSearch;
 

@@ -1,11 +1,11 @@
 //! A *narrow* search looks for a lost change behind more timeouts than a complete search can afford. One client makes a change,
 //! timeouts follow, and then a read. It proves nothing.
 
-use crate::replay::Action;
 use super::explore::COUNTERS;
 use super::sites::{Kind, Move};
 use super::space::{Choice, Space};
 use super::visited::Visited;
+use crate::replay::Action;
 use pillars_core::numbering::hash_of;
 
 impl Space<'_> {

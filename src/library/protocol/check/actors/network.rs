@@ -1,8 +1,8 @@
 //! How a search represents the network.
 
 use crate::actor::Design;
-use crate::replay::Timetable;
 use crate::cluster::FaultKind;
+use crate::replay::Timetable;
 
 #[derive(Clone, Copy)]
 pub(super) struct Network {

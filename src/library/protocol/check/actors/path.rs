@@ -1,8 +1,8 @@
 //! Turns the path that a search has found into the steps of a run.
 
-use crate::replay::{Action, Step, World};
 use super::reactions::{Failure, Reaction};
 use super::space::Space;
+use crate::replay::{Action, Step, World};
 use std::collections::BTreeSet;
 
 /// A world that follows the reactions of a path, and takes the eager reactions between them as the search did.

@@ -1,15 +1,15 @@
 //! The check of progress, as a series of searches with ever more requests and faults.
 
-use crate::actor::{Condition, Design};
-use crate::replay::{Action, Ending, Step, World};
 use super::network::Network;
 use super::path::steps;
 use super::reactions::Failure;
 use super::result::{Allowance, Bounds, SearchEnd};
 use super::space::{Limits, Space};
 use super::stalls::{Met, Stall, Stalls};
+use crate::actor::{Condition, Design};
 use crate::cluster::FaultKind;
 use crate::guarantees::Liveness;
+use crate::replay::{Action, Ending, Step, World};
 
 /// The default limit on states if only new requests must be answered, and if the system promises more.
 const STATES: (usize, usize) = (30_000, 1_000_000);

@@ -1,12 +1,15 @@
 //! What one node can do. Each handler runs once for each distinct pair of a node's state and a stimulus; after that the
 //! search works with numbers alone, however slow the reader's code is.
 
-use crate::actor::{Design, Change, Disk, Effect, Output, TimerSetting, Timer, Event, Node, Surroundings, Value, checked};
-use crate::replay::{Action, Given, Step};
 use super::network::Network;
 use super::tables::{Memo, Slices, Span};
+use crate::actor::{
+    Change, Design, Disk, Effect, Event, Node, Output, Surroundings, Timer, TimerSetting, Value,
+    checked,
+};
 use crate::cluster::{RETURNS, Request, Seen};
 use crate::encoding::Data;
+use crate::replay::{Action, Given, Step};
 
 /// The most ways in which one handler may choose.
 const CHOICES: usize = 10_000;

@@ -1,8 +1,8 @@
 //! The result of a model check: what was covered, and what was found.
 
 use crate::check::gaps::EVERY_PROMISE;
+use crate::guarantees::{Judgement, listed};
 use crate::replay::Replay;
-use crate::guarantees::{listed, Judgement};
 use pillars_core::number::grouped;
 use std::fmt;
 

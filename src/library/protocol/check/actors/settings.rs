@@ -1,10 +1,10 @@
 //! The settings of a search.
 
-use crate::actor::{Design, Goal, Ledger, States};
-use crate::replay::{Replay, Step};
 use super::result::ModelCheck;
 use super::stages::Stages;
+use crate::actor::{Design, Goal, Ledger, States};
 use crate::cluster::FaultKind;
+use crate::replay::{Replay, Step};
 use pillars_core::checks::{positive, within};
 use std::sync::Arc;
 use std::time::Duration;

@@ -5,11 +5,11 @@
 //! changes no state and only sends messages, such as the answer to a query, then never disables another step. It is
 //! *eager*: the search takes it as soon as it is possible, instead of interleaving it with everything else.
 
-use crate::actor::{Design, Node};
-use crate::replay::Action;
 use super::network::Network;
 use super::reactions::Reactions;
 use super::tables::{Memo, Slices, Span};
+use crate::actor::{Design, Node};
+use crate::replay::Action;
 use std::ops::Range;
 
 /// A reaction that is possible at a site.

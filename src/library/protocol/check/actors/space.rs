@@ -1,14 +1,14 @@
 //! The states of a system, as all of its searches share them. A state has a site for each node.
 
-use crate::actor::{Condition, Design, Goal, Node, Nodes, States};
-use crate::replay::{Fate, Action, World};
 use super::deadlines::{Deadlines, Due};
 use super::histories::Histories;
 use super::network::Network;
 use super::result::SearchEnd;
 use super::sites::{Kind, Move, Sites};
 use super::tables::{Slices, Span};
+use crate::actor::{Condition, Design, Goal, Node, Nodes, States};
 use crate::guarantees::Marks;
+use crate::replay::{Action, Fate, World};
 use pillars_core::deadline::Deadline;
 use std::collections::BTreeMap;
 

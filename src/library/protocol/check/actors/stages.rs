@@ -1,9 +1,6 @@
 //! A model check as a series of searches: one for each way in which the nodes can start, within bounds that may rise.
 //! The check of progress follows.
 
-use crate::actor::{Condition, Design, Goal};
-use crate::check::gaps::EVERY_PROMISE;
-use crate::replay::{Replay, Shrinker, Action, Step, World};
 use super::explore::COUNTERS;
 use super::judged::{CHANCE, Evidence};
 use super::network::Network;
@@ -13,8 +10,11 @@ use super::reactions::{Failure, READS_CLOCK};
 use super::result::{Bounds, Coverage, ModelCheck, ProgressBounds, SearchEnd};
 use super::rising::{Next, Rising};
 use super::space::{Limits, Space};
-use crate::cluster::{Seen, FaultKind};
+use crate::actor::{Condition, Design, Goal};
+use crate::check::gaps::EVERY_PROMISE;
+use crate::cluster::{FaultKind, Seen};
 use crate::guarantees::{Consistency, Successes};
+use crate::replay::{Action, Replay, Shrinker, Step, World};
 use pillars_core::deadline::Deadline;
 use pillars_core::watchdog::Watch;
 use std::sync::Arc;

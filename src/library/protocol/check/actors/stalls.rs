@@ -4,15 +4,15 @@
 //! and unbounded, and only they can be part of a loop. Once the nodes have settled, a client may *probe* them with one more
 //! request, after which all steps are fair. Under eventual consistency, a second probe repeats a read at another node.
 
-use crate::replay::{Action, Ending, World};
 use super::reactions::Reaction;
 use super::result::{Allowance, SearchEnd};
 use super::sites::{Kind, Move};
 use super::space::{Choice, Limits, Look, Space};
 use super::tables::Slices;
 use super::visited::Visited;
-use crate::guarantees::{Consistency, Liveness};
 use crate::check::models::{Edge, Edges, Graph};
+use crate::guarantees::{Consistency, Liveness};
+use crate::replay::{Action, Ending, World};
 use std::collections::BTreeSet;
 
 /// What follows the sites in a state.

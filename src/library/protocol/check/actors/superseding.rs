@@ -2,10 +2,10 @@
 //! object too. The second update must supersede the first. Random runs seldom show this for a set, because a read does
 //! not tell which addition it has seen once an element has been added twice.
 
-use crate::actor::{Design, Value};
-use crate::replay::{Replay, Starved, Action, Step, World};
 use super::calm::request;
+use crate::actor::{Design, Value};
 use crate::cluster::{KEPT, Request};
+use crate::replay::{Action, Replay, Starved, Step, World};
 use std::sync::Arc;
 
 /// The most calls that are tried for each of the two updates, and the most steps that follow a call.

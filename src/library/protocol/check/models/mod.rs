@@ -11,11 +11,9 @@ mod search;
 mod tree;
 
 pub use condition::{Condition, Demand};
+pub(crate) use cycles::{Debt, Edge, Edges, Graph, Loop, closed, fair_loops, neglected};
 pub use explored::{Explored, Finding, Found, Path, Verdict};
 pub use happening::Happening;
 pub use model::{Model, PathOf, explored_here};
 pub use search::{ModelChecker, explored};
 pub(crate) use tree::Tree;
-pub(crate) use cycles::{Edge, Edges, Graph, Debt, Loop, fair_loops, closed, neglected};
-
-

@@ -1,8 +1,8 @@
 //! The search through the states of some rules. They are numbers, so that it is compiled once and not for each type of state.
 
 use super::cycles::{Debt, Edge, Edges, Graph, fair_loops};
-use crate::guarantees::{Premise, Promises, never_applied};
 use super::tree::{STATES, Tree};
+use crate::guarantees::{Premise, Promises, never_applied};
 use pillars_core::numbering::{Numbering, hash_of};
 use std::collections::BTreeMap;
 

@@ -7,7 +7,6 @@ mod auditor;
 
 pub(crate) use auditor::Auditor;
 
-
 use super::logs::{LogEntry, Logs};
 
 /// The property that the audit checks.

@@ -2,12 +2,12 @@
 //! a kind of message that it has not sent for a while, answers a client, waits for its disk, or restarts.
 //! Its times are in the units of the scenario's pace.
 
-use super::archive::{Archive, Envelope};
-use crate::cluster::audit::Audit;
-use crate::cluster::turn::{Input, SYNC};
 use super::Target;
+use super::archive::{Archive, Envelope};
 use super::scenes::{Cue, Plot, Scene};
 use super::swarm::{Swarm, log_uniform};
+use crate::cluster::audit::Audit;
+use crate::cluster::turn::{Input, SYNC};
 use pillars_core::sim::Rng;
 
 /// A kind of message is news if its sender has not sent that kind for so long.

@@ -7,12 +7,11 @@ mod reactive;
 mod scenes;
 mod swarm;
 
-pub(crate) use pace::{Timers, Pace};
-pub(crate) use swarm::{Swarm, Theme, log_uniform, shuffled};
-pub(crate) use reactive::{Adversary, Wish};
-pub(crate) use adversary::{Saboteur, Order, NodeStep};
+pub(crate) use adversary::{NodeStep, Order, Saboteur};
 pub(crate) use archive::Envelope;
-
+pub(crate) use pace::{Pace, Timers};
+pub(crate) use reactive::{Adversary, Wish};
+pub(crate) use swarm::{Swarm, Theme, log_uniform, shuffled};
 
 use std::ops::Range;
 

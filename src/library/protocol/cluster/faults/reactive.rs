@@ -1,8 +1,8 @@
 //! An adversary, which injects faults in reaction to what the nodes do. It knows no protocol: it sees only which node
 //! sends messages to which, and when clients send requests and get replies.
 
-use super::{Attack, Fault, between, Target};
 use super::swarm::shuffled;
+use super::{Attack, Fault, Target, between};
 use pillars_core::sim::Rng;
 use pillars_core::sorting::SharedSort as _;
 

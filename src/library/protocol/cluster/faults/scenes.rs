@@ -4,8 +4,8 @@
 //! scenes either elect a chosen node, by connecting only that node with others, or let it reign over a chosen audience.
 //! The scenes need no knowledge of the protocol, and without a leader they are simply partitions.
 
-use crate::cluster::audit::Tip;
 use super::swarm::{Swarm, log_uniform, shuffled};
+use crate::cluster::audit::Tip;
 use pillars_core::sim::Rng;
 use pillars_core::sorting::SharedSort as _;
 use std::ops::Range;

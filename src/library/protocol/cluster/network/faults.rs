@@ -1,8 +1,8 @@
 //! The faults of a run: those that the adversary adds, and what each does when it begins and ends.
 
-use crate::cluster::faults::{Wish, Envelope, Fault, Pace, Order, Saboteur};
-use super::event::Event;
 use super::Machine;
+use super::event::Event;
+use crate::cluster::faults::{Envelope, Fault, Order, Pace, Saboteur, Wish};
 use crate::cluster::recording::Cause;
 use crate::cluster::script::{Happens, Script};
 

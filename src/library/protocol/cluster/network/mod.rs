@@ -8,22 +8,20 @@ mod messages;
 mod serving;
 
 pub(crate) use event::Event;
-pub(crate) use messages::{variant_of, Messages};
-
+pub(crate) use messages::{Messages, variant_of};
 
 use super::faults::{Adversary, Fault, Saboteur};
-use inbox::{Inbox, Job};
 use super::nodes::Nodes;
-use super::turn::SYNC;
-use super::trace::Recorder;
 use super::scenario::Scenario;
 use super::script::{Draws, Happens, Script, What};
+use super::trace::Recorder;
+use super::turn::SYNC;
+use inbox::{Inbox, Job};
 use pillars_core::latency::DrawnLatency;
 use pillars_core::sim::drawn::Drawn;
 use pillars_core::sim::time::{Precedence, SimTime, horizon};
 use pillars_core::sim::{Calendar, Rng};
 use std::ops::Range;
-
 
 pub(crate) struct Node {
     /// The number of crash faults that are active for this node. The node is up if the number is 0.
@@ -107,7 +105,10 @@ impl<'a> Machine<'a> {
             luck: Rng::new(seed, run, "network"),
             disk: DrawnLatency::new(&scenario.disk, Rng::new(seed, run, "disk")),
             adversary,
-            saboteur: scenario.swarm.as_ref().map(|it| Box::new(Saboteur::new(scenario.target(), it, run))),
+            saboteur: scenario
+                .swarm
+                .as_ref()
+                .map(|it| Box::new(Saboteur::new(scenario.target(), it, run))),
             made: vec![],
             delivered: 0,
             sent: 0,

@@ -1,8 +1,8 @@
 //! How nodes work off their queues. To a script, a job is an arrival that has been postponed.
 
+use super::Machine;
 use super::event::Event;
 use super::inbox::{Job, Queued};
-use super::Machine;
 use crate::cluster::nodes::Nodes;
 use crate::cluster::script::Happens;
 

@@ -1,11 +1,11 @@
 //! The fate of each request in a history, for results over time.
 
-use crate::cluster::violation::{Broken, NO_INVENTION};
-use crate::cluster::workload::{kind_of, stale_operations, Workload};
 use crate::cluster::outcome::{Asked, Course, Outcome};
-use pillars_history::consistency::{End, History};
+use crate::cluster::violation::{Broken, NO_INVENTION};
+use crate::cluster::workload::{Workload, kind_of, stale_operations};
 use pillars_core::latency::Latency;
 use pillars_core::traffic::{Attempt, Fate, Traffic};
+use pillars_history::consistency::{End, History};
 use std::collections::BTreeMap;
 use std::fmt::{Display, Write as _};
 

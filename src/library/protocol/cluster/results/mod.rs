@@ -9,19 +9,17 @@ pub use bottleneck::overloaded_disk;
 pub use fates::observed;
 pub use visibility::Visibility;
 
-
-use super::violation::Broken;
-use super::workload::{Facts, Spread, Workload};
 use super::outcome::Outcome;
 use super::scenario::Scenario;
-use unpacking::Runs;
-use pillars_history::consistency::Verdict;
+use super::violation::Broken;
+use super::workload::{Facts, Spread, Workload};
 use pillars_core::checks::fraction;
 use pillars_core::doubt::{Cause, Doubt, with_doubts};
 use pillars_core::sim::Estimate;
 use pillars_core::sorting::SharedSort as _;
+use pillars_history::consistency::Verdict;
 use std::ops::{Deref, Range};
-
+use unpacking::Runs;
 
 /// The results of many runs of one [`Scenario`], each checked for linearizability.
 ///

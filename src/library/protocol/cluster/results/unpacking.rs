@@ -2,7 +2,7 @@
 
 use crate::cluster::outcome::{Course, Outcome, Unprinted};
 use crate::cluster::packed_reads::{PackedReads, Reader, SetHistory, with_replies};
-use crate::cluster::workload::{check_packed, Workload};
+use crate::cluster::workload::{Workload, check_packed};
 use pillars_history::consistency::{ConsistencyChecker, History, Verdict};
 use std::fmt;
 use std::sync::OnceLock;

@@ -4,12 +4,12 @@
 //! checker for sets measures its "stable latency" in much the same way. Reads of our own would be more precise, but
 //! they would change the run.
 
-use crate::cluster::workload::{Misses, positions, set_misses, Spread, Workload};
 use crate::cluster::outcome::Outcome;
-use pillars_history::consistency::{Event, History};
+use crate::cluster::workload::{Misses, Spread, Workload, positions, set_misses};
 use pillars_core::doubt::{Cause, Doubt};
 use pillars_core::number::{grouped, label};
 use pillars_core::sim::{Estimate, pooled};
+use pillars_history::consistency::{Event, History};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How the updates of one run have spread.

@@ -1,10 +1,10 @@
 //! Requests that come by `Arrivals`, and retries. A process of the history has one request at a time, so
 //! each such request gets a *visitor*: a further process that stands for one of the scenario's clients.
 
-use crate::cluster::scenario::{RetryBudget, Scenario};
-use crate::cluster::outcome::Asked;
 use super::Run;
 use super::asking::Client;
+use crate::cluster::outcome::Asked;
+use crate::cluster::scenario::{RetryBudget, Scenario};
 use pillars_core::arrivals::Coming;
 use pillars_core::sim::Rng;
 use pillars_core::sim::time::horizon;

@@ -1,9 +1,9 @@
 //! The clients of a run: when they ask, and when they give up.
 
-use crate::cluster::workload::Mix;
+use super::Run;
 use crate::cluster::outcome::Asked;
 use crate::cluster::recording::Cause;
-use super::Run;
+use crate::cluster::workload::Mix;
 
 /// A client: the request that it waits for, and the number of final requests that it has made.
 #[derive(Clone, Default)]

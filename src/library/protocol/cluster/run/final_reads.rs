@@ -1,7 +1,7 @@
 //! The reads at the end of a run, which show whether the nodes agree and whether they have lost an update.
 
-use crate::cluster::workload::CHANGES;
 use super::Run;
+use crate::cluster::workload::CHANGES;
 
 /// The most final reads with which every client still reads every key.
 const MOST_FINAL_READS: u64 = 10_000;

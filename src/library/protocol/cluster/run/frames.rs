@@ -1,7 +1,7 @@
 //! The frames of a run, for a live view.
 
-use crate::cluster::script::Happens;
 use super::Run;
+use crate::cluster::script::Happens;
 use pillars_core::traffic::Frame;
 
 impl Run<'_> {

@@ -7,31 +7,28 @@ mod frames;
 mod limits;
 mod settling;
 
-
-
-
-use super::audit::{REPLACED, Auditor};
-use super::trace::{arrow_label, Recorder, name_requests, SpaceTime, Tracer};
-use super::violation::{Broken, FLOODS, caught};
-use super::workload::{Calls, Workload};
-use super::scenario::{RetryBudget, Scenario};
+use super::audit::{Auditor, REPLACED};
+use super::faults::NodeStep;
 use super::logs::LogChange;
 use super::network::Machine;
 use super::nodes::{Nodes, UNDER_WAY};
-use super::turn::{Input, Turn};
 use super::outcome::{Asked, Course, Outcome, Unprinted};
 use super::recording::{Cause, Recording, Sent};
-use super::faults::NodeStep;
+use super::scenario::{RetryBudget, Scenario};
 use super::schedule::Schedule;
 use super::script::{Draws, Happens, Script};
+use super::trace::{Recorder, SpaceTime, Tracer, arrow_label, name_requests};
+use super::turn::{Input, Turn};
+use super::violation::{Broken, FLOODS, caught};
 use super::watched::Watched;
+use super::workload::{Calls, Workload};
+use arrivals::Visitors;
 use asking::Client;
 use final_reads::ClientTotals;
 use pillars_core::sim::Rng;
 use pillars_core::traffic::{Frame, Occupancy};
 use pillars_core::watchdog::{Watch, watched};
 use settling::SettlingSnapshot;
-use arrivals::Visitors;
 
 /// Which run to carry out, and what to record of it.
 #[derive(Clone, Copy)]

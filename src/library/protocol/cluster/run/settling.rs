@@ -4,8 +4,8 @@
 //! period, and if no earlier message or timer is still pending at its end. Heartbeats and gossip that bring no news
 //! therefore do not count, but slow messages and long timers do, because nobody has seen their effect yet.
 
-use crate::cluster::network::Event;
 use super::Run;
+use crate::cluster::network::Event;
 
 /// The state of a run at the start of the period in which its nodes are watched.
 pub(super) struct SettlingSnapshot {

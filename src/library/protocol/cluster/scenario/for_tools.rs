@@ -1,8 +1,8 @@
 //! The settings of a scenario that only the tools use: the fuzzer, the judge of the labs, the outage finder and live views.
 
-use crate::cluster::audit::Indexes;
-use crate::cluster::faults::{Attack, Target, Fault, Pace, Swarm};
 use super::Scenario;
+use crate::cluster::audit::Indexes;
+use crate::cluster::faults::{Attack, Fault, Pace, Swarm, Target};
 use pillars_core::arrivals::Arrivals;
 use pillars_core::backoff::Backoff;
 use pillars_core::sim::Rng;

@@ -3,14 +3,13 @@
 mod demand;
 mod for_tools;
 
+pub(crate) use demand::{Demand, RetryBudget, Supply};
 pub use for_tools::Conditions;
-pub(crate) use demand::{RetryBudget, Demand, Supply};
-
 
 use super::audit::Indexes;
-use demand::Policies;
-use super::faults::{Attack, Fault, Jump, between, Pace, Swarm};
+use super::faults::{Attack, Fault, Jump, Pace, Swarm, between};
 use super::setting::{Origin, Setting};
+use demand::Policies;
 use pillars_core::arrivals::Arrivals;
 use pillars_core::backoff::Backoff;
 use pillars_core::checks::{at_least, not_negative, positive, probability};

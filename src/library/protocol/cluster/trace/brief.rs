@@ -113,8 +113,8 @@ impl<'a> Reader<'a> {
 
 #[cfg(test)]
 mod tests {
-    use crate::cluster::request::Request;
     use super::brief;
+    use crate::cluster::request::Request;
     use pillars_history::consistency::KeyValueCall;
 
     #[test]

@@ -6,9 +6,7 @@ mod redrawn;
 mod spacetime;
 mod tracer;
 
-pub use spacetime::{SpaceTime, Arrow, During, LocalEvent};
-pub(crate) use recorder::{Recorder, name_requests};
 pub(crate) use brief::{arrow_label, brief};
+pub(crate) use recorder::{Recorder, name_requests};
+pub use spacetime::{Arrow, During, LocalEvent, SpaceTime};
 pub(crate) use tracer::Tracer;
-
-

@@ -1,8 +1,8 @@
 //! Records a simulated run for its moving picture.
 
 use crate::cluster::nodes::Nodes;
-use crate::cluster::turn::{Input, SYNC};
 use crate::cluster::recording::{Cause, Countdown, Moment, NodeView, Recording, Sent};
+use crate::cluster::turn::{Input, SYNC};
 use pillars_history::consistency::{End, Operation};
 use std::collections::BTreeMap;
 use std::fmt::Display;

@@ -1,8 +1,8 @@
 //! Makes the record of a run from the data of its diagram.
 
+use super::spacetime::SpaceTime;
 use crate::cluster::logs::{LogChange, LogEntry};
 use crate::cluster::recording::{Cause, Moment, NodeView, Recording, Sent};
-use super::spacetime::SpaceTime;
 use pillars_core::sorting::SharedSort as _;
 
 /// A change of a node that a diagram shows.

@@ -3,9 +3,9 @@
 
 use crate::cluster::outcome::{Asked, Outcome};
 use crate::cluster::workload::Workload;
-use pillars_history::consistency::End;
 use pillars_core::number::apart;
 use pillars_core::sorting::SharedSort as _;
+use pillars_history::consistency::End;
 use std::cmp::Reverse;
 use std::ops::Range;
 

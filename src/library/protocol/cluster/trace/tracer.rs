@@ -1,7 +1,7 @@
 //! Records the events, messages and logs of one run, for its diagrams.
 
-use crate::cluster::logs::{LogChange, LogEntry};
 use super::spacetime::{Arrow, During, LocalEvent, SpaceTime};
+use crate::cluster::logs::{LogChange, LogEntry};
 use std::collections::BTreeMap;
 
 #[derive(Debug)]

@@ -1,13 +1,13 @@
 //! The contents of the clients' requests and replies, and their history. The simulator knows a request only by its
 //! number.
 
+use super::Workload;
 use super::kinds::{Menu, final_reads, is_read, kind_of, varied};
 use crate::cluster::packed_reads::Packer;
 use crate::cluster::scenario::Scenario;
-use super::Workload;
-use pillars_history::consistency::{Hint, History, RegisterHint};
 use pillars_core::popularity::Popularity;
 use pillars_core::sim::Rng;
+use pillars_history::consistency::{Hint, History, RegisterHint};
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 

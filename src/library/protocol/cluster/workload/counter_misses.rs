@@ -5,8 +5,8 @@
 //! be the most recent ones, and those that other nodes acknowledged before those of the read's own node.
 
 use super::misses::{Acknowledged, Backlog, JudgedRead, Misses, earlier, positions};
-use pillars_history::consistency::{CounterCall, CounterReply, History};
 use pillars_core::sorting::SharedSort as _;
+use pillars_history::consistency::{CounterCall, CounterReply, History};
 use std::collections::BTreeMap;
 
 /// The most different amounts, and the most steps, with which we search for a sum. The problem is NP-complete, so

@@ -1,9 +1,9 @@
 //! The measures of a run. They are computed once, where the type of the object is known, and can then be used without
 //! that type.
 
-use crate::cluster::violation::Broken;
-use crate::cluster::outcome::{Asked, Outcome};
 use super::spread::Spread;
+use crate::cluster::outcome::{Asked, Outcome};
+use crate::cluster::violation::Broken;
 use pillars_history::consistency::{Operation, Specification};
 use std::collections::BTreeMap;
 

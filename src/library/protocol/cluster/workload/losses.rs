@@ -1,6 +1,8 @@
 //! Acknowledged updates that the final reads do not show.
 
-use pillars_history::consistency::{CounterCall, CounterReply, FinalSums, History, SetCall, SetReply, required_members};
+use pillars_history::consistency::{
+    CounterCall, CounterReply, FinalSums, History, SetCall, SetReply, required_members,
+};
 use std::collections::BTreeSet;
 
 /// The amount by which the worst final read of a counter is wrong, and the amount of all acknowledged changes. A value

@@ -14,32 +14,36 @@ mod set_order;
 mod spread;
 mod transactions;
 
+pub(crate) use clients::{Asking, CHANGES, Calls, Clients, Load, Mix};
 pub use facts::Facts;
-pub use spread::Spread;
+pub(crate) use kinds::{Kinds, Menu, is_read, kind_of, varied};
 pub use misses::Misses;
+pub(crate) use misses::{positions, stale_operations};
 pub use registers::unordered;
-pub(crate) use clients::{Clients, Calls, Mix, CHANGES, Load, Asking};
-pub(crate) use kinds::{kind_of, Kinds, is_read, Menu, varied};
-pub(crate) use misses::{stale_operations, positions};
+pub(crate) use retention::{KEPT, retention};
 pub(crate) use set_misses::set_misses;
 pub(crate) use set_order::check_packed;
-pub(crate) use retention::{retention, KEPT};
+pub use spread::Spread;
 
-
+use super::outcome::Outcome;
+use super::packed_reads::PackedReads;
 use counter_misses::counter_misses;
 use losses::{lost_amount, lost_elements};
 use misses::stale_reads;
-use super::outcome::Outcome;
-use super::packed_reads::PackedReads;
-use registers::{by_key, compare_and_set, lost_writes, reads_of_written, register, register_misses, register_replies, varied_changes};
-use pillars_history::consistency::{Causal, CausalModel, CounterCall, CounterReply, CounterSpec, History, KeyValueCall, KeyValueSpec, MultiValueReply, MultiValueSpec, QueueCall, QueueReply, QueueSpec, RegisterCall, RegisterReply, RegisterSpec, SetCall, SetReply, SetSpec, Specification, Verdict};
 use pillars_core::popularity::Popularity;
 use pillars_core::sim::Rng;
 use pillars_core::sim::replicate::in_parallel;
+use pillars_history::consistency::{
+    Causal, CausalModel, CounterCall, CounterReply, CounterSpec, History, KeyValueCall,
+    KeyValueSpec, MultiValueReply, MultiValueSpec, QueueCall, QueueReply, QueueSpec, RegisterCall,
+    RegisterReply, RegisterSpec, SetCall, SetReply, SetSpec, Specification, Verdict,
+};
+use registers::{
+    by_key, compare_and_set, lost_writes, reads_of_written, register, register_misses,
+    register_replies, varied_changes,
+};
 use std::collections::BTreeSet;
 use std::fmt::Debug;
-
-
 
 /// An object for which the simulation can generate requests. Implement it to run clusters that
 /// offer an object of your own.

@@ -1,8 +1,10 @@
 //! The calls on registers that a workload makes, and the stale reads and lost writes in their history.
 
 use super::misses::{Acknowledged, Backlog, JudgedRead, Misses, positions};
-use pillars_history::consistency::{History, KeyValueCall, MultiValueReply, RegisterAccess, RegisterCall, RegisterReply};
 use pillars_core::sim::Rng;
+use pillars_history::consistency::{
+    History, KeyValueCall, MultiValueReply, RegisterAccess, RegisterCall, RegisterReply,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A random read or write. Each write has a unique value, so the value of a read identifies its write.

@@ -1,7 +1,7 @@
 //! The promise that no acknowledged update is lost.
 
-use super::kinds::is_read;
 use super::Workload;
+use super::kinds::is_read;
 use pillars_history::consistency::{History, Operation, Retention};
 
 /// The promise of `System::keeps_updates`.

@@ -4,8 +4,10 @@
 //! compared by a *fingerprint*: the exclusive or of 128 random bits for each element (Zobrist hashing).
 
 use crate::cluster::packed_reads::{PackedReads, Reader, SetHistory, with_replies};
-use pillars_history::consistency::{ConsistencyChecker, Hint, SetCall, SetReply, SetSpec, Specification, Verdict};
 use pillars_core::sim::Rng;
+use pillars_history::consistency::{
+    ConsistencyChecker, Hint, SetCall, SetReply, SetSpec, Specification, Verdict,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::hash::{Hash, Hasher};

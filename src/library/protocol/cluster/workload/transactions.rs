@@ -4,7 +4,7 @@ use super::{Workload, measured_here, unordered};
 use pillars_core::popularity::Popularity;
 use pillars_core::sim::Rng;
 use pillars_history::consistency::{Committed, History, Transaction, TransactionSpec};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// A transaction that reads both keys, and writes both, the first or none.
 fn random_transaction(both: [u64; 2], number: usize, reads: f64, random: &mut Rng) -> Transaction {

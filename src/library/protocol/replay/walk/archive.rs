@@ -1,8 +1,8 @@
 //! The states from which walks continue. The archive counts how often it has met each signature, and keeps one state for
 //! each of the rarest.
 
-use crate::replay::world::World;
 use super::phase::Phase;
+use crate::replay::world::World;
 use pillars_core::sim::Rng;
 use std::collections::BTreeMap;
 

@@ -4,12 +4,12 @@
 //! of an unfinished attempt reaches only a minority. Such an attempt leaves traces at a few nodes, which the next attempts may
 //! or may not see. The other walks draw their groups freely, and so rarely string several unfinished attempts together.
 
-use crate::replay::Replay;
 use super::archive::Place;
 use super::phase::{Cause, Phase, WAVES, chance};
 use super::play::play;
 use super::{OVERHEAD, Walks};
 use crate::cluster::shuffled;
+use crate::replay::Replay;
 use pillars_core::sim::Rng;
 
 /// The attempts of one walk.

@@ -1,12 +1,12 @@
 //! Walks in which nodes crash halfway through their broadcasts. Apart from crashes and losses these runs are fair, so every system
 //! model allows them, and they can be judged for progress as well.
 
+use super::{EFFORT, OVERHEAD, Walked, Walks};
+use crate::cluster::{FaultKind, Seen, log_uniform};
 use crate::replay::Replay;
 use crate::replay::starved::Starved;
 use crate::replay::step::{Action, Ending, Step};
 use crate::replay::world::World;
-use super::{EFFORT, OVERHEAD, Walked, Walks};
-use crate::cluster::{Seen, log_uniform, FaultKind};
 use pillars_core::sim::Rng;
 
 /// The most steps among which nodes crash, the most requests among them, and the most steps in which the nodes then settle.

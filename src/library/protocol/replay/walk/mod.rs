@@ -12,13 +12,10 @@ mod play;
 mod shorten;
 mod signature;
 
-
-
-
-use crate::actor::{Design, Value};
 use super::Replay;
 use super::world::World;
-use crate::cluster::{Seen, FaultKind};
+use crate::actor::{Design, Value};
+use crate::cluster::{FaultKind, Seen};
 use crate::guarantees::Undecided;
 use archive::{Archive, Place};
 use phase::{Habits, Phase};

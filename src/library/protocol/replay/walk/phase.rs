@@ -1,10 +1,10 @@
 //! The phases of a walk. In each, one node, the *focus*, gets a request, times out or crashes. Messages then reach a *group* of
 //! nodes, back and forth for a few *waves*, and the rest are left behind. A phase knows nothing about the protocol.
 
-use crate::actor::{Design, Value};
-use crate::replay::world::World;
 use super::Growth;
-use crate::cluster::{log_uniform, shuffled, FaultKind};
+use crate::actor::{Design, Value};
+use crate::cluster::{FaultKind, log_uniform, shuffled};
+use crate::replay::world::World;
 use pillars_core::sim::Rng;
 
 /// The most waves of one phase.

@@ -3,12 +3,12 @@
 //! Timers keep their meaning, so that a lease is safe. A node is paused between its steps, and its overdue timers fire before
 //! the next one.
 
-use crate::actor::Timer;
-use crate::replay::step::{Action, Step};
-use crate::replay::world::World;
 use super::archive::Place;
 use super::phase::{Cause, Numbered, Phase};
-use crate::cluster::{shuffled, FaultKind};
+use crate::actor::Timer;
+use crate::cluster::{FaultKind, shuffled};
+use crate::replay::step::{Action, Step};
+use crate::replay::world::World;
 use pillars_core::sim::Rng;
 
 /// The most clients of one node that wait at once. More would make histories hard to check.

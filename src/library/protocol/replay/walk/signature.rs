@@ -5,8 +5,8 @@
 //! has lasted. A node without records is described by its memory.
 
 use crate::actor::Node;
-use crate::replay::world::World;
 use crate::cluster::Seen;
+use crate::replay::world::World;
 use pillars_core::numbering::hash_of;
 use std::fmt::{self, Debug, Write};
 

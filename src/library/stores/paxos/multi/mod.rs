@@ -15,10 +15,10 @@ use super::slot_agreement::SlotAgreement;
 use super::slot_validity::SlotValidity;
 use crate::retransmission::Retransmission;
 use pillars_core::checks::positive;
+use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::{Actor, Context, Property};
 use pillars_protocol::tools::cluster::{Request, Setting};
 use pillars_protocol::tools::consistency::{KeyValueCall, KeyValueSpec};
-use pillars_protocol::encoded;
 use retransmission::{RoundTrips, Unanswered};
 use std::collections::{BTreeMap, BTreeSet};
 

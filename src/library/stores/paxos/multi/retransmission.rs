@@ -8,8 +8,8 @@ use super::super::command::Command;
 use super::super::multi_message::MultiPaxosMessage::{Accept, Forward, Lacks};
 use super::{Leadership, MultiPaxos, Role};
 use crate::retransmission::Retransmission;
-use pillars_protocol::tools::actor::Context;
 use pillars_protocol::encoded;
+use pillars_protocol::tools::actor::Context;
 use std::collections::VecDeque;
 
 /// The number of recent round trips that are remembered.
