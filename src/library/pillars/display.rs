@@ -9,102 +9,43 @@ pub(crate) mod motion;
 pub(crate) mod player;
 
 use crate::{layout, style};
-use base64::{Engine, engine::general_purpose::STANDARD};
+pub use pillars_charts::Bundle;
 pub use pillars_ipc::MARK;
 use pillars_ipc::{Media, Message};
 use pillars_models::tools::number::grouped;
-use serde_json::{Map, Value, json};
 use std::fmt::Debug;
 use std::io::Write;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
-/// An output in several formats, identified by their MIME types. The front end shows the richest
-/// format that it supports.
-///
-/// ```
-/// # use pillars::prelude::*;
-/// display(Bundle::plain("1/2").with("text/latex", r"$\frac{1}{2}$"));
-/// ```
-#[derive(Clone, Debug, Default)]
-pub struct Bundle {
-    data: Map<String, Value>,
-    metadata: Map<String, Value>,
+/// A value as `{:?}` prints it, with line breaks if it is long.
+pub(crate) fn debugged(value: &dyn Debug) -> Bundle {
+    Bundle::plain(layout::shown(value, style::formatted(value), grouped))
 }
 
-impl Bundle {
-    /// Creates an output with its `text/plain` format, which every output must have.
-    pub fn plain(text: impl Into<String>) -> Self {
-        Self::default().with("text/plain", text)
+/// Puts the type before a result that is plain text, if `:types` has asked for that.
+pub(crate) fn typed(bundle: Bundle, type_name: &str) -> Bundle {
+    match style::label(type_name).zip(bundle.text("text/plain")) {
+        Some((label, text)) if bundle.data.len() == 1 => Bundle::plain(label + text),
+        _ => bundle,
     }
+}
 
-    /// A value as `{:?}` prints it, with line breaks if it is long.
-    pub(crate) fn debug(value: &dyn Debug) -> Self {
-        Self::plain(layout::shown(value, style::formatted(value), grouped))
+/// Shows the output where our kernel does not run.
+fn print(bundle: &Bundle) {
+    let richest = ["text/html", "image/svg+xml", "image/png", "text/markdown"]
+        .into_iter()
+        .find_map(|mime| Some((mime, bundle.text(mime)?)));
+    match richest.filter(|_| in_evcxr()) {
+        Some((mime, text)) => println!("EVCXR_BEGIN_CONTENT {mime}\n{text}\nEVCXR_END_CONTENT"),
+        None => println!("{}", bundle.text("text/plain").unwrap_or_default()),
     }
+}
 
-    /// Puts the type before a result that is plain text, if `:types` has asked for that.
-    pub(crate) fn typed(self, type_name: &str) -> Self {
-        match style::label(type_name).zip(self.text("text/plain")) {
-            Some((label, text)) if self.data.len() == 1 => Self::plain(label + text),
-            _ => self,
-        }
-    }
-
-    /// Adds a text format such as `text/html`, `text/markdown`, `text/latex` or `image/svg+xml`. If
-    /// `mime` ends in `json`, the text is sent as a JSON value.
-    pub fn with(mut self, mime: &str, text: impl Into<String>) -> Self {
-        let text = text.into();
-        let json = mime.ends_with("json").then(|| serde_json::from_str(&text).ok()).flatten();
-        self.data.insert(mime.to_owned(), json.unwrap_or(Value::String(text)));
-        self
-    }
-
-    /// Adds a PNG image. `width` and `height` are its size on the page, in pixels; the image itself
-    /// may have more pixels, for sharp print.
-    pub fn with_png(mut self, png: &[u8], width: u32, height: u32) -> Self {
-        self.data.insert("image/png".to_owned(), Value::String(STANDARD.encode(png)));
-        self.metadata.insert("image/png".to_owned(), json!({ "width": width, "height": height }));
-        self
-    }
-
-    /// Adds an entry to the output's metadata, which notebooks save but do not show.
-    pub(crate) fn with_metadata(mut self, name: &str, value: Value) -> Self {
-        self.metadata.insert(name.to_owned(), value);
-        self
-    }
-
-    /// Shows the output where our kernel does not run.
-    fn print(&self) {
-        let richest = ["text/html", "image/svg+xml", "image/png", "text/markdown"]
-            .into_iter()
-            .find_map(|mime| Some((mime, self.text(mime)?)));
-        match richest.filter(|_| in_evcxr()) {
-            Some((mime, text)) => println!("EVCXR_BEGIN_CONTENT {mime}\n{text}\nEVCXR_END_CONTENT"),
-            None => println!("{}", self.text("text/plain").unwrap_or_default()),
-        }
-    }
-
-    pub(crate) fn media(&self) -> Media {
-        crate::tools::doubt::note_output(self.text("text/plain").unwrap_or_default());
-        Media { data: self.data.clone(), metadata: self.metadata.clone() }
-    }
-
-    /// Whether there is nothing to show.
-    pub(crate) fn is_empty(&self) -> bool {
-        self.data.is_empty()
-    }
-
-    /// Returns whether the output has a format with this MIME type.
-    pub fn has(&self, mime: &str) -> bool {
-        self.data.contains_key(mime)
-    }
-
-    /// Returns the content of a text format, or `None` if the output does not have it.
-    pub fn text(&self, mime: &str) -> Option<&str> {
-        self.data.get(mime).and_then(Value::as_str)
-    }
+pub(crate) fn media(bundle: &Bundle) -> Media {
+    crate::tools::doubt::note_output(bundle.text("text/plain").unwrap_or_default());
+    Media { data: bundle.data.clone(), metadata: bundle.metadata.clone() }
 }
 
 /// Types that a notebook shows as figures, tables or formatted text. Implement it for a type of
@@ -179,9 +120,9 @@ impl Handle {
     pub fn update<By>(&self, value: impl Shows<By>) {
         let bundle = value.forms();
         if in_a_cell() {
-            send(&Message::Update { media: bundle.media(), id: self.id.clone() });
+            send(&Message::Update { media: media(&bundle), id: self.id.clone() });
         } else {
-            bundle.print();
+            print(&bundle);
         }
     }
 }
@@ -205,9 +146,9 @@ pub fn display<By>(value: impl Shows<By>) -> Handle {
     let bundle = value.forms();
     let handle = Handle { id: next_id() };
     if in_a_cell() {
-        send(&Message::Display { media: bundle.media(), id: Some(handle.id.clone()) });
+        send(&Message::Display { media: media(&bundle), id: Some(handle.id.clone()) });
     } else {
-        bundle.print();
+        print(&bundle);
     }
     handle
 }
@@ -270,10 +211,10 @@ pub(crate) fn show_result(bundle: &Bundle) {
         return;
     }
     if !in_a_cell() {
-        bundle.print();
+        print(&bundle);
         return;
     }
-    send(&Message::Result(bundle.media()));
+    send(&Message::Result(media(&bundle)));
 }
 
 /// Sends a message. If the channel is closed, nobody is listening any more, so errors are ignored.
@@ -351,7 +292,9 @@ mod tests {
 
     #[test]
     fn a_long_list_is_broken_between_its_elements() {
-        let plain = |value: &dyn Debug| Bundle::debug(value).text("text/plain").unwrap().to_owned();
+        let plain = |value: &dyn Debug| {
+            crate::display::debugged(value).text("text/plain").unwrap().to_owned()
+        };
         let numbers: Vec<f64> = (1..=60).map(|i| 1.0 / f64::from(i)).collect();
         let shown = plain(&numbers);
         assert!(

@@ -68,7 +68,6 @@ pub mod real;
 mod runs;
 mod show;
 pub mod table;
-mod text;
 
 // What runs cells. Compiled cells and the engine name these modules, so the folder is no part of their paths.
 #[cfg(unix)]
@@ -135,8 +134,10 @@ mod waits;
 #[path = "runtime/warm.rs"]
 pub mod warm;
 
+use pillars_charts::text;
+
 pub use chart::plotters;
 /// The crate behind [`prelude::json!`]: `use pillars::serde_json::Value;`.
 pub use serde_json;
 
-pub use pillars_models::{control, data, intelligence, request, state, tools, truth, work};
+pub use pillars_models::{control, data, intelligence, request, state, stores, tools, truth, work};

@@ -7,7 +7,7 @@ macro_rules! shown_by_debug {
     ($($type:ty),* $(,)?) => {
         $(impl Rich for $type {
             fn bundle(&self) -> Bundle {
-                Bundle::debug(&self)
+                crate::display::debugged(&self)
             }
         })*
     };

@@ -241,6 +241,19 @@ impl SpaceTimeDiagram {
     }
 }
 
+impl SpaceTimeDiagram {
+    /// Saves the figure to a file, as SVG or PNG depending on the extension.
+    ///
+    /// # Errors
+    /// If the extension is neither `.svg` nor `.png`, or the file cannot be written.
+    ///
+    /// # Panics
+    /// If showing the figure would.
+    pub fn save(&self, path: impl AsRef<std::path::Path>) -> Result<(), String> {
+        super::files::save_as_printed(self, path.as_ref())
+    }
+}
+
 impl Rich for SpaceTimeDiagram {
     /// # Panics
     /// If there are more than 12 processes, 80 messages or 300 events.

@@ -25,16 +25,14 @@ pub(crate) fn end_cell() {
     }
 }
 
-impl Bundle {
-    /// The same output, followed by those of the doubts that it does not show yet.
-    pub(crate) fn doubted(self, doubts: &[Doubt]) -> Self {
-        doubts.iter().fold(self, |bundle, doubt| {
-            let text = bundle.text("text/plain").unwrap_or_default();
-            if text.contains(&doubt.sentence) {
-                return bundle;
-            }
-            let (text, page) = (format!("{text}\n{doubt}"), player::page(&bundle) + &html(doubt));
-            bundle.with("text/plain", text).with("text/html", page)
-        })
-    }
+/// The same output, followed by those of the doubts that it does not show yet.
+pub(crate) fn doubted(bundle: Bundle, doubts: &[Doubt]) -> Bundle {
+    doubts.iter().fold(bundle, |bundle, doubt| {
+        let text = bundle.text("text/plain").unwrap_or_default();
+        if text.contains(&doubt.sentence) {
+            return bundle;
+        }
+        let (text, page) = (format!("{text}\n{doubt}"), player::page(&bundle) + &html(doubt));
+        bundle.with("text/plain", text).with("text/html", page)
+    })
 }

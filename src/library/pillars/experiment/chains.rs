@@ -43,6 +43,6 @@ impl<S: Clone + Debug + Ord> Rich for StateDistribution<S> {
 
 impl<S: Clone + Debug + Ord> Rich for Result<StateDistribution<S>, ChainError> {
     fn bundle(&self) -> Bundle {
-        self.as_ref().map_or_else(|_| Bundle::debug(self), Rich::bundle)
+        self.as_ref().map_or_else(|_| crate::display::debugged(self), Rich::bundle)
     }
 }

@@ -196,12 +196,12 @@ fn summary(runs: &Measured, overview: Overview) -> Table {
 /// A cell that ends in `theory()` needs no `unwrap`.
 impl Rich for Result<Theory, TheoryError> {
     fn bundle(&self) -> Bundle {
-        self.as_ref().map_or_else(|_| Bundle::debug(self), Rich::bundle)
+        self.as_ref().map_or_else(|_| crate::display::debugged(self), Rich::bundle)
     }
 }
 
 impl Rich for Result<Flow<f64>, TheoryError> {
     fn bundle(&self) -> Bundle {
-        self.as_ref().map_or_else(|_| Bundle::debug(self), Rich::bundle)
+        self.as_ref().map_or_else(|_| crate::display::debugged(self), Rich::bundle)
     }
 }

@@ -4,6 +4,7 @@ use super::controls::{Controls, Part};
 use super::panel::titled;
 use crate::chart::figure::on_screen;
 use crate::chart::{Chart, sharing};
+use crate::display::doubts::doubted;
 use crate::display::{self, Bundle, Shows, player};
 use crate::progress::labelled;
 use crate::tools::doubt::gathered;
@@ -36,7 +37,7 @@ pub fn explore<C: Controls, R: Shows<By>, By>(controls: C, mut draw: impl FnMut(
     let parts = controls.parts();
     show(&parts, count(&parts), &mut |at| {
         let (value, doubts) = gathered(|| draw(controls.values(at)));
-        Box::new(move || gathered(|| value.forms()).0.doubted(&doubts))
+        Box::new(move || doubted(gathered(|| value.forms()).0, &doubts))
     });
 }
 

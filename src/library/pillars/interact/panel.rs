@@ -4,6 +4,7 @@ use super::controls::Part;
 use super::model::{Model, merge};
 use super::record::{below_widget, played};
 use crate::cell;
+use crate::display::doubts::doubted;
 use crate::display::{self, Bundle, Handle};
 use crate::text::{content, escape};
 use crate::tools::doubt::gathered;
@@ -37,7 +38,7 @@ pub fn show(parts: Vec<Part>, mut figure: Draw) {
     // A doubt belongs to one position, and goes away with its figure.
     let mut draw: Draw = Box::new(move |at| {
         let (drawn, doubts) = gathered(|| figure(at));
-        drawn.doubted(&doubts)
+        doubted(drawn, &doubts)
     });
     let at: Vec<usize> = parts.iter().map(|part| part.at).collect();
     // Draw before opening any widget, so that a panic ends the cell like any other panic.

@@ -67,7 +67,7 @@ pub fn main() {
 fn redraw() {
     let html = std::io::read_to_string(std::io::stdin()).unwrap_or_default();
     if let Some(bundle) = drawing::of_html(&html) {
-        display::send(&Message::Result(bundle.media()));
+        display::send(&Message::Result(crate::display::media(&bundle)));
     }
 }
 

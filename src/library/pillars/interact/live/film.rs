@@ -6,8 +6,9 @@ use super::script::Intervention;
 use super::verdicts::verdicts;
 use crate::chart::Panels;
 use crate::chart::freshness::Freshness;
+use crate::display::Bundle;
+use crate::display::doubts::doubted;
 use crate::display::motion::Projector;
-use crate::display::{Bundle, Rich as _};
 use crate::experiment::over_time::{COLOURS, OverTime, Summary};
 use crate::text::{content, cut};
 use pillars_core::doubt::{Doubt, with_doubts};
@@ -104,7 +105,7 @@ impl Film {
         }
         PROJECTOR.bundle(
             &self.json(),
-            still.with("text/plain", text).with("text/html", html).doubted(&self.doubts),
+            doubted(still.with("text/plain", text).with("text/html", html), &self.doubts),
         )
     }
 }

@@ -4,7 +4,7 @@
 
 use super::provenance::{self, Scope};
 use super::{Failure, Place};
-use crate::display::{self, Bundle};
+use crate::display;
 use pillars_ipc::Message;
 use std::any::{Any, TypeId};
 use std::fmt::Debug;
@@ -63,7 +63,7 @@ pub fn pillars_resident(
 
 #[unsafe(no_mangle)]
 pub fn pillars_show(value: &dyn Debug) {
-    display::show_result(&Bundle::debug(value));
+    display::show_result(&crate::display::debugged(value));
 }
 
 /// Reports that the cell's value has printed itself.

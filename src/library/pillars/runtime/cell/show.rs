@@ -72,10 +72,10 @@ impl<T: Debug + ?Sized> ViaDebug for &Shown<'_, T> {
 
 #[inline(never)]
 fn debug(value: &dyn Debug, type_name: &str) {
-    typed(Bundle::debug(value), type_name);
+    typed(crate::display::debugged(value), type_name);
 }
 
 #[inline(never)]
 fn typed(bundle: Bundle, type_name: &str) {
-    result(&bundle.typed(type_name));
+    result(&crate::display::typed(bundle, type_name));
 }
