@@ -12,7 +12,8 @@ FOLDER = ROOT / "target/book-tools"
 ENVIRONMENT = FOLDER / "environment"
 LECTURES = ROOT / "notebooks/lectures"
 CRATES = {"pillars-course": "pillars", "pillars-models": "pillars_models"}  # packages, and their folders in rustdoc
-MODELS = ["core", "tools", "work", "state", "truth", "control", "intelligence"]  # documented for their sources
+# Documented for their sources.
+PARTS = ["charts", "core", "history", "protocol", "stores", "work", "state", "truth", "control", "intelligence"]
 
 
 def install() -> Path:
@@ -47,7 +48,7 @@ def check_api(folder: Path | None) -> None:
 
 def document_api() -> Path:
     """Runs rustdoc in a folder of its own, because target/doc keeps every crate that was ever documented."""
-    packages = [f"--package={package}" for package in CRATES] + [f"--package=pillars-{name}" for name in MODELS]
+    packages = [f"--package={package}" for package in CRATES] + [f"--package=pillars-{name}" for name in PARTS]
     command = ["cargo", "doc", "--locked", "--no-deps", *packages, f"--target-dir={FOLDER / 'cargo'}"]
     run([*command], "cargo could not make the API reference: fix the error above, or add --no-api")
     return FOLDER / "cargo/doc"

@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 # A file belongs to the first area with a pattern for it. In a pattern, `*` also matches slashes.
 AREAS: dict[str, tuple[str, ...]] = {
     "players": ("src/library/*.js", "src/library/*.css", "src/labextension/*", ".ci/javascript/*"),
-    "models": ("src/library/models/*",),
+    "models": tuple(f"src/library/{it}/*" for it in ("core", "history", "models", "protocol", "stores")),
     "library": ("src/library/*",),
     "kernel": ("src/kernel/*", "src/shared/*", "kernel-spec/*"),
     "chapters": (

@@ -27,7 +27,7 @@ MODEL_TESTS: Reads = ("models", "tests/models/*", "notebooks/data/*")
 # By the name of a Rust program or of a Python file. One that is missing here reads all files.
 READS: dict[str, Reads] = {
     # Rust
-    **dict.fromkeys(["control", "intelligence", "state", "truth", "work"], MODEL_TESTS),
+    **dict.fromkeys(["control", "intelligence", "state", "stores", "truth", "work"], MODEL_TESTS),
     **dict.fromkeys(["edited", "generated", "judge", "outlines", "prebuilt", "sessions"], KERNEL_TESTS),
     "daily": (*OUTPUTS, "tests/daily.rs", "notebooks/00-*", "notebooks/slides/00-*", *CHECKS),
     "differential": (*KERNEL_TESTS, "docs/reference.md"),

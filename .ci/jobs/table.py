@@ -115,7 +115,7 @@ COMMANDS = [
 ]
 
 # The parts of each program's ignored tests. Those of the pillars are statistical, and need no marker.
-PILLARS = ["control", "intelligence", "state", "truth", "work"]
+PILLARS = ["control", "intelligence", "state", "stores", "truth", "work"]
 IGNORED = dict.fromkeys(PILLARS, "models") | {
     "edited": "other valgrind",
     "generated": "other valgrind",

@@ -145,7 +145,7 @@ def test_the_real_table_names_only_what_exists():
 # For a file of each area: some jobs that would notice a fault in it, and some that need not run again.
 CHANGES = {
     "src/kernel/engine/kinds.rs": (["sessions", "test_outputs 06-cap", "slow release for releases"], ["models"]),
-    "src/library/models/tools/lib.rs": (["models", "test_outputs 05-quorums"], ["test_chapter_data"]),
+    "src/library/protocol/lib.rs": (["models", "test_outputs 05-quorums"], ["test_chapter_data"]),
     "src/library/pillars/prelude.rs": (["test_display", "sessions"], ["models"]),
     "src/library/pillars/display/motion/loader.js": (["test_run_picture for browser"], ["generated", "models"]),
     "src/cli/commands/check.rs": (["test_outputs 01-queueing", "daily"], ["models"]),

@@ -136,11 +136,8 @@ fn a_session_is_the_scenario_that_one_would_write() {
         .bridge([&[0, 1], &[0, 2, 3]], 500.0..1000.0);
     assert_eq!(run(Abd::new, &view.scenarios()[0]).history, run(Abd::new, &written).history);
 
-    let ended = run(Abd::new, &written)
-        .history
-        .operations()
-        .iter()
-        .filter(|it| it.reply().is_some() && it.ended < 1000.0);
+    let history = run(Abd::new, &written).history;
+    let ended = history.operations().iter().filter(|it| it.reply().is_some() && it.ended < 1000.0);
     assert_eq!(view.results(100.0)[0].total().fresh, ended.count());
 }
 

@@ -1,8 +1,8 @@
 //! How often an interval misses the exact value without a warning. calibration.md has the table.
 
 use pillars_models::data;
-use pillars_models::state::protocols::{Dynamo, LastWriterWins};
 use pillars_models::state::quorum::{Node, QuorumSystem};
+use pillars_models::stores::{Dynamo, LastWriterWins};
 use pillars_models::tools::actor::{Actor, Context, System};
 use pillars_models::tools::cluster::{Request, Scenario, ScenarioResults};
 use pillars_models::tools::consistency::{CounterCall, CounterReply, CounterSpec};

@@ -1,9 +1,9 @@
 //! Runs a protocol in the scenario of each seed, and looks for the first run that fails.
 
 use pillars_core::sim::replicate;
-use pillars_tools::actor::{Actor, System};
-use pillars_tools::cluster::{Outcome, Scenario, Workload};
-use pillars_tools::consistency::{ConsistencyChecker, Verdict};
+use pillars_protocol::tools::actor::{Actor, System};
+use pillars_protocol::tools::cluster::{Outcome, Scenario, Workload};
+use pillars_protocol::tools::consistency::{ConsistencyChecker, Verdict};
 use std::ops::Range;
 
 /// The system that has as many nodes as the scenario.

@@ -1,6 +1,6 @@
 //! The conventions of the models, which `src/library/models/lib.rs` states.
 
-use crate::sources::{code, sources};
+use crate::sources::{MODELS, code, sources};
 use std::collections::BTreeSet;
 
 /// Methods with another signature, on which readers' notebooks rely. None may be added.
@@ -19,7 +19,7 @@ const EXCEPTIONS: [&str; 11] = [
 ];
 
 fn models() -> impl Iterator<Item = (String, String)> {
-    let files = sources("src/library/models").into_iter();
+    let files = MODELS.into_iter().flat_map(sources);
     let files = files.filter(|(file, _)| !file.ends_with("tests.rs"));
     files.map(|(file, text)| (file, code(&text)))
 }

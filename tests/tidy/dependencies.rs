@@ -1,6 +1,6 @@
 //! Which crates and files may use which dependencies.
 
-use crate::sources::{code, root, sources, uses};
+use crate::sources::{MODELS, code, root, sources, uses};
 use std::collections::BTreeSet;
 
 const UNIX: &[&str] = &[
@@ -18,7 +18,7 @@ const UNIX: &[&str] = &[
 #[test]
 fn each_dependency_is_used_only_where_it_belongs() {
     // Folder, what is named there, the only files that may name it.
-    let rules: [(&str, &str, &[&str]); 12] = [
+    let rules: [(&str, &str, &[&str]); 10] = [
         // What rules Windows out is in one folder.
         ("src", "libc", UNIX),
         ("src", "std::os::unix", UNIX),
@@ -30,10 +30,9 @@ fn each_dependency_is_used_only_where_it_belongs() {
         ("src/kernel/engine", "tokio", &[]),
         ("src/library/pillars", "pillars_jupyter", &[]),
         ("src/library/pillars", "pillars_engine", &[]),
-        ("src/library/models", "pillars_unix", &[]),
-        ("src/library/models", "serde_json", &[]),
     ];
-    for (folder, name, allowed) in rules {
+    let of_models = |folder| ["pillars_unix", "serde_json"].map(|name| (folder, name, &[][..]));
+    for (folder, name, allowed) in rules.into_iter().chain(MODELS.into_iter().flat_map(of_models)) {
         for (file, text) in sources(folder) {
             assert!(!uses(&text, name) || allowed.contains(&&*file), "{file} names {name}");
         }
@@ -48,6 +47,19 @@ fn no_crate_depends_on_one_it_must_not_know() {
         ("src/kernel/engine/Cargo.toml", ["pillars-course", "zeromq", "polars"]),
         ("src/kernel/completion/Cargo.toml", ["pillars-engine", "pillars-course", "zeromq"]),
         ("src/library/models/Cargo.toml", ["pillars-course", "plotters", "polars"]),
+        // The queues and the charts do not wait for the tools for protocols.
+        (
+            "src/library/charts/Cargo.toml",
+            ["pillars-history", "pillars-models", "pillars-protocol"],
+        ),
+        (
+            "src/library/models/state/Cargo.toml",
+            ["pillars-history", "pillars-protocol", "pillars-stores"],
+        ),
+        (
+            "src/library/models/work/Cargo.toml",
+            ["pillars-history", "pillars-protocol", "pillars-stores"],
+        ),
         ("src/library/pillars/Cargo.toml", ["pillars-engine", "pillars-jupyter", "polars"]),
         ("src/library/polars/Cargo.toml", ["pillars-engine", "pillars-jupyter", "zeromq"]),
     ];
@@ -134,14 +146,14 @@ fn the_models_are_compiled_once_for_cells_and_tests() {
     let others: Vec<_> = for_cells.symmetric_difference(&for_tests).collect();
     assert!(
         others.is_empty(),
-        "align these in Cargo.toml or src/library/models/core/Cargo.toml: {others:#?}"
+        "align these in Cargo.toml or src/library/core/Cargo.toml: {others:#?}"
     );
 }
 
 #[test]
 fn the_library_draws_and_prints_in_one_place_and_is_reproducible() {
     for (file, text) in
-        sources("src/library/pillars").into_iter().chain(sources("src/library/models"))
+        MODELS.into_iter().chain(["src/library/charts", "src/library/pillars"]).flat_map(sources)
     {
         let is_in = |place: &str| {
             file.strip_prefix("src/library/pillars/").is_some_and(|name| name.starts_with(place))
@@ -151,7 +163,8 @@ fn the_library_draws_and_prints_in_one_place_and_is_reproducible() {
         // Everybody waits for this library, and few cells use polars, which has one of its own.
         assert!(!uses(&text, "polars"), "{file} names polars");
         if uses(&text, "plotters") {
-            assert!(is_in("chart/") || is_prelude, "{file} names plotters");
+            let draws = is_in("chart/") || file.starts_with("src/library/charts/");
+            assert!(draws || is_prelude, "{file} names plotters");
         }
         if code(&text).contains("stdout()") {
             assert!(is_in("display.rs"), "{file} writes to the display channel");
@@ -160,8 +173,7 @@ fn the_library_draws_and_prints_in_one_place_and_is_reproducible() {
         for banned in ["HashMap", "HashSet", "SystemTime", "Instant::now"].into_iter().chain(random)
         {
             // Limits in time, which nobody has who does not ask for them.
-            let is_clock =
-                banned == "Instant::now" && file == "src/library/models/core/deadline.rs";
+            let is_clock = banned == "Instant::now" && file == "src/library/core/deadline.rs";
             // Real processes go by real time, and so does a cell that sleeps.
             let is_real = is_in("processes/")
                 || (is_in("real/") || is_in("runtime/waits/")) && banned == "Instant::now";

@@ -33,8 +33,14 @@ const CYCLES: [&str; 12] = [
 #[test]
 fn modules_import_each_other_in_no_new_cycle() {
     let mut found = BTreeSet::new();
-    let models = pillars_prebuild::MODELS.map(|it| it.replace("pillars-", "src/library/models/"));
-    let others = ["src/kernel/engine", "src/library/models/request", "src/library/pillars", UPDATE];
+    let models = pillars_prebuild::MODELS.map(|(_, folder)| format!("src/library/{folder}"));
+    let others = [
+        "src/kernel/engine",
+        "src/library/charts",
+        "src/library/models/request",
+        "src/library/pillars",
+        UPDATE,
+    ];
     for folder in models.iter().map(String::as_str).chain(others) {
         let graph = graph(folder);
         for module in graph.keys() {

@@ -3,6 +3,15 @@
 use std::path::{Path, PathBuf};
 use walkdir::WalkDir;
 
+/// The folders of `pillars-models` and of its parts.
+pub const MODELS: [&str; 5] = [
+    "src/library/core",
+    "src/library/history",
+    "src/library/models",
+    "src/library/protocol",
+    "src/library/stores",
+];
+
 pub fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).canonicalize().unwrap()
 }

@@ -5,12 +5,14 @@ use crate::library::{Library, Name, Role};
 use pillars_parse::has_word;
 
 /// How a path begins in the library's crates, and in a cell. The first row that fits counts.
-const PATHS: [(&str, &str); 12] = [
+const PATHS: [(&str, &str); 14] = [
     ("pillars_core::latency::", "pillars::state::staleness::"),
     ("pillars_core::", "pillars::tools::"),
-    ("pillars_tools::data;", "pillars::data;"),
-    ("pillars_tools::labs::", "pillars::labs::"),
-    ("pillars_tools::", "pillars::tools::"),
+    ("pillars_history::", "pillars::tools::"),
+    ("pillars_protocol::judge::", "pillars::labs::"),
+    ("pillars_protocol::encoding::", "pillars::tools::data::"),
+    ("pillars_protocol::", "pillars::"),
+    ("pillars_stores::", "pillars::stores::"),
     ("pillars_work::", "pillars::work::"),
     ("pillars_state::", "pillars::state::"),
     ("pillars_truth::", "pillars::truth::"),

@@ -1,5 +1,5 @@
 //! Announces the variables that each statement reads and sets, so that a claim knows which warnings it rests on.
-//! `src/library/models/core/doubt/provenance.rs` follows the warnings while the code runs.
+//! `src/library/core/doubt/provenance.rs` follows the warnings while the code runs.
 
 use super::bindings::bound;
 use super::flow::Flow;

@@ -23,7 +23,7 @@ pub struct Environment {
     pub rustc: String,
     /// The version of the library for cells.
     pub library: String,
-    /// A hash of the names and versions of all crates that the library is made of, from the lock file.
+    /// A hash of the names and versions of all crates that the library depends on, from the lock file.
     pub crates: String,
 }
 
@@ -37,11 +37,9 @@ impl Environment {
         let text = fs::read_to_string(&path).map_err(file_error("read", &path))?;
         let (library, crates) = crate::lock::crates_of(&text, PACKAGE)
             .ok_or_else(|| LibraryError::NoSources(root.to_owned()))?;
-        // How the models are divided into packages has no effect on outputs.
-        let is_part = |line: &&str| {
-            line.split_once(' ').is_some_and(|(name, _)| crate::MODELS.contains(&name))
-        };
-        let crates: String = crates.split_inclusive('\n').filter(|line| !is_part(line)).collect();
+        // How the library is divided into packages has no effect on outputs.
+        let is_foreign = |line: &&str| !line.starts_with("pillars-");
+        let crates: String = crates.split_inclusive('\n').filter(is_foreign).collect();
         let crates = hex::encode(Sha256::digest(crates))[..DIGITS].to_owned();
         let release = toolchain.version.lines().find_map(|line| line.strip_prefix("release: "));
         Ok(Self { rustc: release.unwrap_or_default().to_owned(), library, crates })

@@ -160,22 +160,29 @@ impl Library {
     }
 }
 
-/// The packages that `pillars-models` consists of.
-pub const MODELS: [&str; 7] = [
-    "pillars-control",
-    "pillars-core",
-    "pillars-intelligence",
-    "pillars-state",
-    "pillars-tools",
-    "pillars-truth",
-    "pillars-work",
+/// The packages that `pillars-models` consists of, each with its folder in `src/library`.
+pub const MODELS: [(&str, &str); 9] = [
+    ("pillars-control", "models/control"),
+    ("pillars-core", "core"),
+    ("pillars-history", "history"),
+    ("pillars-intelligence", "models/intelligence"),
+    ("pillars-protocol", "protocol"),
+    ("pillars-state", "models/state"),
+    ("pillars-stores", "stores"),
+    ("pillars-truth", "models/truth"),
+    ("pillars-work", "models/work"),
 ];
 
 /// The folders that the library is made of.
-const SOURCES: [&str; 5] = [
+const SOURCES: [&str; 10] = [
+    "src/library/charts",
+    "src/library/core",
     "src/library/data",
+    "src/library/history",
     "src/library/models",
     "src/library/pillars",
+    "src/library/protocol",
+    "src/library/stores",
     "src/shared/ipc",
     "src/shared/unix",
 ];

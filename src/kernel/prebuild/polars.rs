@@ -21,14 +21,7 @@ const LINK: &str = "pillars_polars_link";
 const SHELF: Shelf = Shelf("polars");
 
 /// The source folders of the polars library.
-const SOURCES: [&str; 6] = [
-    "src/library/data",
-    "src/library/models",
-    "src/library/pillars",
-    "src/library/polars",
-    "src/shared/ipc",
-    "src/shared/unix",
-];
+const SOURCES: [&str; 3] = ["src/library", "src/shared/ipc", "src/shared/unix"];
 
 /// A built polars library that matches the main library.
 #[derive(Debug, Clone)]

@@ -111,7 +111,7 @@ mod tests {
     fn caption(log: fn(Chart) -> Chart, series: impl Fn(Chart) -> Chart) -> String {
         let [first, last] = [series(log(Chart::new(""))), log(series(Chart::new("")))];
         assert_eq!((first.caption(), figure::svg(&first)), (last.caption(), figure::svg(&last)));
-        [first, last.clone()].bundle();
+        crate::Panels::new("", [first, last.clone()]).bundle();
         last.caption().unwrap_or_default()
     }
 

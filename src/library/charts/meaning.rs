@@ -4,7 +4,7 @@ use super::pen::COLOURS;
 use plotters::style::RGBColor;
 
 /// The colours that mean nothing, and only tell roles, terms and kinds of message apart: brown, violet and teal.
-const NEUTRAL: [RGBColor; 3] =
+pub const NEUTRAL: [RGBColor; 3] =
     [RGBColor(150, 108, 74), RGBColor(123, 104, 217), RGBColor(74, 140, 150)];
 
 pub fn neutral(number: usize) -> RGBColor {
@@ -73,16 +73,5 @@ mod tests {
 
         let outcomes = ["works, can be stale", "not stale", "stops"].map(Meaning::of_outcome);
         assert_eq!(outcomes, [Some(Meaning::Stale), None, Some(Meaning::Down)]);
-    }
-
-    #[test]
-    fn the_scripts_have_the_same_colours() {
-        use Meaning::{Down, Read, Right, Stale, Write, Wrong};
-        let script = include_str!("stepper/screen/colours.js");
-        let hex = |RGBColor(red, green, blue)| format!("\"#{red:02x}{green:02x}{blue:02x}\"");
-        for meaning in [Write, Read, Stale, Right, Wrong, Down] {
-            assert!(script.contains(&format!("{meaning:?}: {}", hex(meaning.colour()))));
-        }
-        assert!(script.contains(&NEUTRAL.map(hex).join(", ")));
     }
 }

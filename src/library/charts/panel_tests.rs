@@ -1,12 +1,10 @@
-//! Tests of panels and heat maps, and of saving every kind of figure.
+//! Tests of panels and heat maps.
 
 use super::figure::{PHONE, Picture};
 use super::heat::Grid;
 use super::layout_tests::{legible, texts};
 use super::tests::refusal;
 use super::*;
-use pillars_core::cluster::SpaceTime;
-use std::path::Path;
 
 fn rising(title: &str, to: f64) -> Chart {
     Chart::new(title).x("load").y("wait (ms)").line(title, &[0.0, 1.0], &[0.0, to])
@@ -48,19 +46,6 @@ fn a_series_looks_the_same_in_all_panels_and_is_named_once() {
     assert_eq!(["a", "b", "c"].map(|name| heights(&sheet, name).len()), [1; 3]);
     // The solid blue line of `a`: in the legend, and in each panel.
     assert_eq!(figure::svg(&sheet).matches("stroke=\"#0072B2\"").count(), 3);
-}
-
-#[test]
-fn several_charts_are_shown_as_panels_with_a_description_of_each() {
-    let [a, b] = [rising("slow", 100.0), rising("fast", 10.0)];
-    let told = "Figure of 2 panels. \
-        Panel 1: slow. Across: load. Up: wait (ms). Line “slow” rises from 0 at 0 to 100 at 1. \
-        Panel 2: fast. Across: load. Up: wait (ms). Line “fast” rises from 0 at 0 to 10 at 1.";
-    let pair = (a.clone(), b.clone());
-    for shown in [&pair as &dyn Rich, &vec![a.clone(), b.clone()], &[a.clone(), b]] {
-        assert_eq!(figure::on_screen(|| shown.bundle()).text("text/plain"), Some(told));
-    }
-    assert!(vec![a; 13].bundle().text("text/plain").unwrap().starts_with("13 charts, but"));
 }
 
 #[test]
@@ -138,41 +123,4 @@ fn impossible_panels_and_maps_are_refused_in_a_sentence() {
     ] {
         assert!(said.contains(expected), "{said}");
     }
-}
-
-#[test]
-fn every_figure_is_saved_as_its_extension_says() {
-    let run = SpaceTime::of(&["Ann", "Ben"]).message(0, 1, 0.0..2.0, "hello");
-    type Save<'a> = &'a dyn Fn(&Path) -> Result<(), String>;
-    let figures: [Save; 7] = [
-        &|path| rising("Saved", 1.0).size(200, 150).save(path),
-        &|path| Diagram::cycle("Saved", &["a", "b"]).save(path),
-        &|path| HeatMap::new("Saved", [1], [1], |_, _| 1.0).save(path),
-        &|path| Panels::new("Saved", [rising("", 1.0)]).save(path),
-        &|path| SpaceTimeDiagram::new("Saved", "ms", &run).save(path),
-        &|path| Stepper::new("Saved", "ms", &run).save(path),
-        &|path| Timeline::new("Saved", "ms").save(path),
-    ];
-    let folder = std::env::temp_dir().join(format!("pillars-figures-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).unwrap();
-    for save in figures {
-        // The closure of `explore` may save a figure too.
-        let saved = |name: &str| {
-            figure::on_screen(|| save(&folder.join(name))).unwrap();
-            std::fs::read(folder.join(name)).unwrap()
-        };
-        let svg = String::from_utf8(saved("a.svg")).unwrap();
-        assert!(
-            svg.starts_with("<svg")
-                && svg.replace('\n', "").contains(">Saved<")
-                && saved("a.PNG").starts_with(b"\x89PNG")
-        );
-        assert!(
-            save(&folder.join("a.pdf"))
-                .unwrap_err()
-                .ends_with(" .svg or .png; change the extension")
-        );
-        assert!(save(&folder.join("missing/a.svg")).unwrap_err().starts_with("cannot write"));
-    }
-    std::fs::remove_dir_all(folder).unwrap();
 }

@@ -89,7 +89,8 @@ impl Panels {
     }
 
     /// The figure as it is drawn on a page.
-    pub(super) fn sheet(&self) -> Sheet {
+    #[doc(hidden)]
+    pub fn sheet(&self) -> Sheet {
         Sheet::new(&self.title, self.charts.clone(), self.columns, SIZES[self.columns - 1])
     }
 }
@@ -106,7 +107,7 @@ impl Panels {
 }
 
 /// Panels that are arranged in columns of a certain size.
-pub(super) struct Sheet {
+pub struct Sheet {
     title: String,
     /// The charts, with shared axes.
     charts: Vec<Chart>,

@@ -2,8 +2,25 @@
 
 use super::*;
 
+/// Stands for `pillars::Rich`, which this crate does not know.
+pub trait Figure {
+    fn bundle(&self) -> Bundle;
+}
+
+macro_rules! figures {
+    ($($figure:ty),*) => {
+        $(impl Figure for $figure {
+            fn bundle(&self) -> Bundle {
+                <$figure>::bundle(self)
+            }
+        })*
+    };
+}
+
+figures!(Chart, Diagram, HeatMap, Panels, Timeline);
+
 /// The sentence with which making or showing a figure panics.
-pub fn refusal<T: Rich>(make: impl FnOnce() -> T) -> String {
+pub fn refusal<T: Figure>(make: impl FnOnce() -> T) -> String {
     let shown = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| make().bundle()));
     let payload = shown.map(drop).unwrap_err();
     let fixed = payload.downcast_ref::<&str>().map(|text| (*text).to_owned());

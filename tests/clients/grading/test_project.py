@@ -124,7 +124,7 @@ class Project(unittest.TestCase):
 
     def test_the_fuzzer_knows_the_properties(self):
         """A property that it does not know would always hold."""
-        known = "".join(path.read_text() for path in (EXERCISES.parents[1] / "src/library/models").rglob("*.rs"))
+        known = "".join(path.read_text() for path in (EXERCISES.parents[1] / "src/library").rglob("*.rs"))
         for assignment in STEPS:
             source = "\n".join(cell.source for cell in self.course.notebook("source", assignment).cells)
             properties = re.findall(r'^let property = ("[^"]*");$', source, re.MULTILINE)

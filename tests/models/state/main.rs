@@ -6,7 +6,6 @@ mod precision;
 mod said;
 
 mod caches;
-mod dynamo;
 mod learned_caches;
 mod pbs_table;
 mod placement;

@@ -1,7 +1,7 @@
 //! The fuzzer finds the mistakes that readers make in a store, and none in a sound store.
 
 use super::store::{Flaw, Store};
-use pillars_models::state::protocols::Abd;
+use pillars_models::stores::Abd;
 use pillars_models::tools::actor::{Actor, Fuzzed, System};
 use pillars_models::truth::paxos::{MultiPaxos, Paxos};
 use pillars_models::truth::raft::Raft;

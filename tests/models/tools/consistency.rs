@@ -5,7 +5,7 @@ use super::histories::{
     Brief, Make, Mixed, Plain, counters, explains, is_linearizable, is_sequential, queues,
     registers, sets, stores, times,
 };
-use pillars_models::state::protocols::{Abd, LastWriterWins};
+use pillars_models::stores::{Abd, LastWriterWins};
 use pillars_models::tools::cluster::{Outcome, Scenario, ScenarioResults};
 use pillars_models::tools::consistency::{
     ConsistencyChecker, CounterCall, CounterReply, CounterSpec, End, EventKind, History,

@@ -1,7 +1,7 @@
 //! The fuzzer's reports lead to the cause of a failure.
 
 use pillars_models::data;
-use pillars_models::state::protocols::{Abd, LastWriterWins};
+use pillars_models::stores::{Abd, LastWriterWins};
 use pillars_models::tools::actor::{Actor, Context, Fuzzed, System};
 use pillars_models::tools::cluster::{LogEntry, Request};
 use pillars_models::tools::consistency::{RegisterCall, RegisterReply, RegisterSpec};

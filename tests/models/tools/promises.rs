@@ -2,7 +2,7 @@
 
 use super::chain::Chain;
 use pillars_models::data;
-use pillars_models::state::protocols::LastWriterWins;
+use pillars_models::stores::LastWriterWins;
 use pillars_models::tools::actor::{Actor, Context, System};
 use pillars_models::tools::cluster::{LogEntry, Request};
 use pillars_models::tools::consistency::{

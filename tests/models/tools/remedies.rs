@@ -10,7 +10,7 @@ use pillars_core::sim::{Distribution, Estimate, Trials};
 use pillars_core::traffic::{Attempt, Fate, Traffic};
 use pillars_models::control::{Seen, SheddingPolicy};
 use pillars_models::data;
-use pillars_models::state::protocols::Abd;
+use pillars_models::stores::Abd;
 use pillars_models::tools::actor::{Actor, Context, System};
 use pillars_models::tools::cluster::{FaultKind, Request, Scenario};
 use pillars_models::tools::consistency::{

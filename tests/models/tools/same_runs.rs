@@ -3,7 +3,7 @@
 use super::journal::journal;
 use pillars_core::{arrivals::Arrivals, backoff::Backoff, latency::Latency};
 use pillars_models::control::{Overload, SheddingPolicy};
-use pillars_models::state::protocols::{Abd, Dynamo};
+use pillars_models::stores::{Abd, Dynamo};
 use pillars_models::tools::actor::System;
 use pillars_models::tools::cluster::{Outcome, Scenario, Workload};
 use pillars_models::tools::sim::{Distribution, Trials};

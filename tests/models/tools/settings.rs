@@ -7,7 +7,7 @@ use pillars_core::sim::{Distribution, Estimate, Exponential, Rng};
 use pillars_core::{arrivals::Arrivals, latency::Latency};
 use pillars_models::control::SheddingPolicy;
 use pillars_models::state::placement::Popularity;
-use pillars_models::state::protocols::{Abd, Dynamo};
+use pillars_models::stores::{Abd, Dynamo};
 use pillars_models::tools::actor::{System, TransactionSpec};
 use pillars_models::tools::cluster::{Scenario, Workload};
 

@@ -4,7 +4,7 @@ use pillars_core::arrivals::Arrivals;
 use pillars_core::doubt::{Cause, with_doubts};
 use pillars_core::sim::{Distribution, Trials};
 use pillars_models::data;
-use pillars_models::state::protocols::{Abd, OrSet};
+use pillars_models::stores::{Abd, OrSet};
 use pillars_models::tools::actor::{Actor, Context, System};
 use pillars_models::tools::cluster::{Outcome, Request, Scenario, ScenarioResults, Workload};
 use pillars_models::tools::consistency::{

@@ -1,7 +1,7 @@
 //! Atomic commitment: Paxos commit by exhaustive search, and the costs against Gray and Lamport (2006).
 
 use crate::said::each_says;
-use pillars_tools::model_check::{Explored, ModelChecker, Verdict};
+use pillars_protocol::tools::model_check::{Explored, ModelChecker, Verdict};
 use pillars_truth::commit::{CommitCost, PaxosCommitSpec, PaxosCommitState};
 
 fn broken<S, A>(found: &Explored<S, A>, name: &str) -> usize {

@@ -4,7 +4,7 @@
 use crate::precision::Precision as _;
 use crate::said::each_says;
 use pillars_core::sim::{Estimate, Trials};
-use pillars_tools::isolation::{Anomaly, IsolationLevel};
+use pillars_protocol::tools::isolation::{Anomaly, IsolationLevel};
 use pillars_truth::transactions::{Execution, Program, Store, TransactionWorkload};
 use std::collections::BTreeSet;
 

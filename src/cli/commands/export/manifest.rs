@@ -78,7 +78,9 @@ impl Manifest {
                 "pillars = {{ package = \"{package}\", path = {path}, features = [\"notebook\"] }}\n"
             );
             text += "\n# Simulations are slow without optimisation.\n[profile.dev.package]\n";
-            for package in ["pillars-models"].iter().chain(&pillars_prebuild::MODELS) {
+            for package in
+                ["pillars-models"].into_iter().chain(pillars_prebuild::MODELS.map(|it| it.0))
+            {
                 text += &format!(
                     "{package} = {{ opt-level = 3, debug-assertions = false, overflow-checks = false }}\n"
                 );

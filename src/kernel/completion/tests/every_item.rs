@@ -112,11 +112,14 @@ fn is_exported(folder: &Path, module: &str, name: &str) -> bool {
 fn scan() -> Vec<Scanned> {
     let root = pillars_prebuild::source_root().unwrap().join("src/library");
     let mut public = vec![];
-    let models = pillars_prebuild::MODELS
-        .map(|it| (it.replace("pillars-", "models/"), it.replace('-', "_")));
-    let models = models.iter().map(|(folder, name)| (folder.as_str(), name.as_str()));
-    let others =
-        [("pillars", "pillars"), ("models", "pillars_models"), ("polars", "pillars_polars")];
+    let models = pillars_prebuild::MODELS.map(|(name, folder)| (folder, name.replace('-', "_")));
+    let models = models.iter().map(|(folder, name)| (*folder, name.as_str()));
+    let others = [
+        ("charts", "pillars_charts"),
+        ("pillars", "pillars"),
+        ("models", "pillars_models"),
+        ("polars", "pillars_polars"),
+    ];
     for (folder, name) in models.chain(others) {
         let (folder, mut found) = (root.join(folder), vec![]);
         let is_own = |file: &PathBuf| {

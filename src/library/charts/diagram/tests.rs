@@ -1,4 +1,7 @@
 use crate::*;
+use pillars_state::placement::{MerkleTree, Placement};
+use pillars_state::quorum::{Node, QuorumSystem, majority};
+use std::collections::BTreeMap;
 
 fn words(diagram: &Diagram) -> String {
     diagram.bundle().text("text/plain").unwrap().to_owned()
@@ -43,19 +46,6 @@ fn a_set_names_nodes_that_there_are() {
 }
 
 #[test]
-fn logs_of_a_run_are_those_of_its_replicas() {
-    let three = Scenario::nodes(3).reads(0.0).until(100.0).settling(1.0);
-    let (outcome, _) = three.trace(|node| Raft::new(node).led_by(0), 0);
-    let logs = outcome.logs_at(f64::INFINITY);
-    assert_eq!(logs.len(), 3);
-    // The leader's log has all entries, and the followers' logs are prefixes of it.
-    assert!(logs[0].len() > 1 && logs[0].iter().any(|entry| entry.is_committed));
-    assert!(logs.iter().all(|log| log.len() <= logs[0].len()));
-    let told = words(&Diagram::logs("At the end", &logs));
-    assert!(told.contains("node 0 has 1 1"), "{told}");
-}
-
-#[test]
 fn only_a_committed_entry_has_a_thick_border() {
     let thick_borders = |is_committed| {
         let log = vec![pillars_core::log_entry::LogEntry { term: 1, is_committed }];
@@ -74,19 +64,6 @@ fn a_loop_begins_again() {
 fn a_relation_tells_what_belongs_to_each_item_on_the_right() {
     let told = words(&Diagram::relation("Needs", &[("b", "x"), ("a", "y"), ("a", "x")]));
     assert_eq!(told, "Needs. x: b and a. y: a.");
-}
-
-#[test]
-fn a_chain_tells_its_transitions_and_how_many_states_are_left_out() {
-    let link = MarkovChain::discrete("up", |_| vec![("up", 0.75), ("down", 0.25)]);
-    let told = words(&link.diagram("A link"));
-    assert!(told.contains("down to down: 0.25; up to up: 0.75; up to down: 0.25."), "{told}");
-
-    let walk = MarkovChain::continuous((0, 0), |(x, y): (u8, u8)| {
-        vec![(((x + 1) % 9, y), 1.0), ((x, (y + 1) % 9), 2.0)]
-    });
-    let page = walk.bundle().text("text/html").unwrap().to_owned();
-    assert!(page.contains("The first 20 of 81 states.") && !page.contains("(5, 0)"));
 }
 
 #[test]

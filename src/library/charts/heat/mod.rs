@@ -257,6 +257,12 @@ fn rounded(name: String) -> String {
 impl HeatMap {
     #[doc(hidden)]
     pub fn bundle(&self) -> Bundle {
-        figure::bundle(&Grid::new(self))
+        figure::bundle(&self.grid())
+    }
+
+    /// The figure as it is drawn on a page.
+    #[doc(hidden)]
+    pub fn grid(&self) -> Grid<'_> {
+        Grid::new(self)
     }
 }

@@ -14,7 +14,6 @@ impl Transactions {
     ///
     /// ```
     /// # use pillars_history::isolation::*;
-    /// # use pillars_truth::transactions::*;
     /// let history = Transactions::parse("w1(x1) c1 r2(x1) c2").unwrap();
     /// assert_eq!(history.check().serial_order(), Some(&[1, 2][..]));
     /// ```

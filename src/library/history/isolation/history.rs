@@ -55,7 +55,6 @@ impl Event {
 ///
 /// ```
 /// # use pillars_history::isolation::*;
-/// # use pillars_truth::transactions::*;
 /// // Both transactions read the initial x and then write it: a lost update.
 /// let history = Transactions::parse("r1(x0) r2(x0) w1(x1) w2(x2) c1 c2").unwrap();
 /// assert!(history.check().has(Anomaly::LostUpdate));
@@ -137,7 +136,6 @@ impl Transactions {
     ///
     /// ```
     /// # use pillars_history::isolation::*;
-    /// # use pillars_truth::transactions::*;
     /// let mut history = Transactions::new();
     /// history.write(1, "x").commit(1).read(2, "x", 1).commit(2);
     /// assert_eq!(history.committed(), [1, 2]);

@@ -7,7 +7,6 @@ use std::fmt;
 ///
 /// ```
 /// # use pillars_history::isolation::*;
-/// # use pillars_truth::transactions::*;
 /// assert!(IsolationLevel::Snapshot.allows(Anomaly::G2Item)); // write skew
 /// assert!(!IsolationLevel::Snapshot.allows(Anomaly::LostUpdate));
 /// assert!(IsolationLevel::TwoPhaseLocking.is_serializable());

@@ -44,7 +44,6 @@ impl Transactions {
     ///
     /// ```
     /// # use pillars_history::isolation::*;
-    /// # use pillars_truth::transactions::*;
     /// // Transaction 2 reads a write that is never committed.
     /// let history = Transactions::parse("w1(x1) r2(x1) c2 a1").unwrap();
     /// assert!(history.check().has(Anomaly::G1a));

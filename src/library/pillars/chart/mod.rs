@@ -10,6 +10,8 @@ mod spacetime;
 pub(crate) mod stepper;
 mod still;
 #[cfg(test)]
+mod tests;
+#[cfg(test)]
 mod text_tests;
 
 use crate::display::{Bundle, Rich};

@@ -34,7 +34,7 @@ fn figures(dressed: impl Fn(&str) -> String) -> Vec<String> {
             &Panels::new(c, [chart().line(b, &[1.0], &[1.0]), chart().histogram(a, &[1.0])])
                 .sheet(),
         ),
-        both(&heat::Grid::new(&HeatMap::new(c, [a, c], [b], |_, _| (1.0, a)).x(a).y(b).unit(b))),
+        both(&HeatMap::new(c, [a, c], [b], |_, _| (1.0, a)).x(a).y(b).unit(b).grid()),
         both(&timeline.band(1.0..5.0, b).caption(c)),
         both(&SpaceTimeDiagram::new(c, a, &run)),
         both(&Diagram::cycle(c, &[a, b, c])),

@@ -15,9 +15,9 @@ use std::sync::Arc;
 /// The result of one run of a `Scenario`: the history that its clients saw, and what the run cost.
 ///
 /// ```
-/// # use pillars_state::protocols::*;
-/// # use pillars_tools::{cluster::*, consistency::*};
-/// # use pillars_tools::actor::System;
+/// # use pillars_stores::*;
+/// # use pillars_protocol::tools::{cluster::*, consistency::*};
+/// # use pillars_protocol::tools::actor::System;
 /// let run = System::of(3, Abd::new).outcome(&Scenario::nodes(3), 0);
 /// assert!(ConsistencyChecker::new().check(&KeyValueSpec, &run.history).is_linearizable());
 /// let (sent, arrived) = run.messages;

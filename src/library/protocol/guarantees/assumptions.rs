@@ -23,8 +23,8 @@ pub(crate) const CHECKER: ConsistencyChecker = ConsistencyChecker::new().limit(1
 /// The consistency model that the clients' history must satisfy.
 ///
 /// ```
-/// # use pillars_state::protocols::LastWriterWins;
-/// # use pillars_tools::{actor::*, fuzz::*};
+/// # use pillars_stores::LastWriterWins;
+/// # use pillars_protocol::tools::{actor::*, fuzz::*};
 /// let store = System::of(3, LastWriterWins::new);
 /// assert!(store.clone().consistency(Consistency::Eventual).fuzz(1).holds());
 /// assert!(!store.fuzz(1).holds()); // it is not linearizable
@@ -148,8 +148,8 @@ impl Consistency {
 /// requests, and to a system's `eventually`, `leads_to`, `at_end` and `answers_every_call`.
 ///
 /// ```
-/// # use pillars_state::protocols::Abd;
-/// # use pillars_tools::{actor::*, fuzz::*};
+/// # use pillars_stores::Abd;
+/// # use pillars_protocol::tools::{actor::*, fuzz::*};
 /// // A protocol that waits for all nodes would promise no more than this.
 /// assert!(System::of(3, Abd::new).liveness(Liveness::AfterFaults).fuzz(1).holds());
 /// ```

@@ -2,7 +2,7 @@
 
 use super::signs::both;
 use pillars_models::data;
-use pillars_models::state::protocols::{LastWriterWins, MultiValueRegister, OrSet, PnCounter};
+use pillars_models::stores::{LastWriterWins, MultiValueRegister, OrSet, PnCounter};
 use pillars_models::tools::actor::*;
 use pillars_models::tools::cluster::{Request, Scenario};
 use pillars_models::tools::consistency::*;

@@ -1,7 +1,7 @@
 //! Schedules as text, and the steps that a player is offered.
 
 use super::protocols::{abd, abd_without_write_back, commit, paxos_without_sync};
-use pillars_models::state::protocols::Abd;
+use pillars_models::stores::Abd;
 use pillars_models::tools::actor::{Replay, Service, StepKind, System};
 use pillars_models::tools::fuzz::FaultKind;
 use pillars_models::tools::sim::Rng;

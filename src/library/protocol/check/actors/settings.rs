@@ -26,8 +26,8 @@ use std::time::Duration;
 /// until the searches have seen a million states, or find no new ones. If you set one, the others are 0.
 ///
 /// ```
-/// # use pillars_tools::actor::*;
-/// # use pillars_truth::paxos::*;
+/// # use pillars_protocol::tools::actor::*;
+/// # use pillars_stores::paxos::*;
 /// let paxos = System::of(3, Paxos::new);
 /// let first = paxos.search().requests(1).goal("a decision", |nodes| nodes.answered() == 1).run();
 /// let second = first.example().unwrap().search().requests(1).crashes(1).run();

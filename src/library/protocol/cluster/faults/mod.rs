@@ -18,8 +18,8 @@ use std::ops::Range;
 /// A kind of fault that the checkers try. `System::without` rules one out.
 ///
 /// ```
-/// # use pillars_state::protocols::Abd;
-/// # use pillars_tools::{actor::*, fuzz::*};
+/// # use pillars_stores::Abd;
+/// # use pillars_protocol::tools::{actor::*, fuzz::*};
 /// let crash_stop = System::of(3, Abd::new).without(FaultKind::Restart);
 /// assert!(crash_stop.fuzz(1).holds());
 /// ```

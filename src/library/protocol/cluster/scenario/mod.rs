@@ -412,7 +412,8 @@ impl Scenario {
     }
 
     /// The facts about the scenario that each node checks before a run.
-    pub(crate) fn setting(&self) -> Setting {
+    #[doc(hidden)]
+    pub fn setting(&self) -> Setting {
         let far = self.regions.as_ref().map_or(f64::INFINITY, |(_, far)| far.mean());
         let mean = (self.pace.network * self.latency.mean()).min(far);
         let mean = self.links.values().map(Latency::mean).fold(mean, f64::min);

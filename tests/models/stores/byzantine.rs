@@ -5,12 +5,12 @@ use crate::precision::Precision as _;
 use crate::said::each_says;
 use crate::seeds::system_for;
 use pillars_core::sim::{Distribution, Rng, replicate};
-use pillars_tools::actor::System;
-use pillars_tools::cluster::{Scenario, ScenarioResults};
-use pillars_tools::consistency::{ConsistencyChecker, KeyValueSpec};
+use pillars_protocol::tools::actor::System;
+use pillars_protocol::tools::cluster::{Scenario, ScenarioResults};
+use pillars_protocol::tools::consistency::{ConsistencyChecker, KeyValueSpec};
+use pillars_stores::pbft::{ByzantineFault, Pbft, pbft_messages};
 use pillars_truth::byzantine::{
-    ByzantineFault, OralMessages, Pbft, confirmations_needed, double_spend, double_spend_poisson,
-    pbft_messages, simulate_double_spend,
+    OralMessages, confirmations_needed, double_spend, double_spend_poisson, simulate_double_spend,
 };
 
 fn seeds() -> usize {

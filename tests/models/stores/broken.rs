@@ -3,14 +3,15 @@
 //! enough, by going through all states, with the shortest way there is.
 
 use crate::seeds::{first_failure, system_for, wrong};
-use pillars_tools::actor::Actor;
-use pillars_tools::cluster::Scenario;
-use pillars_tools::fuzz::Nemesis;
-use pillars_tools::model_check::{Model, ModelChecker, Verdict};
+use pillars_protocol::tools::actor::Actor;
+use pillars_protocol::tools::cluster::Scenario;
+use pillars_protocol::tools::fuzz::Nemesis;
+use pillars_protocol::tools::model_check::{Model, ModelChecker, Verdict};
+use pillars_stores::paxos::{MultiPaxos, Paxos, PaxosFlaw};
+use pillars_stores::pbft::{ByzantineFault, Pbft};
+use pillars_stores::raft::{FaultSchedule, RaftFlaw, RaftSpec, RaftState};
 use pillars_truth::agreement::{BenOr, Voters, Voting};
-use pillars_truth::byzantine::{ByzantineFault, OralMessages, Pbft};
-use pillars_truth::paxos::{MultiPaxos, Paxos, PaxosFlaw};
-use pillars_truth::raft::{FaultSchedule, RaftFlaw, RaftSpec, RaftState};
+use pillars_truth::byzantine::OralMessages;
 use std::collections::HashSet;
 
 /// Caught within a thousand seeds, by what it is to break, and repeated from its seed.

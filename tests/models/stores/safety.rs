@@ -2,12 +2,12 @@
 //! seed by seed. `SEEDS=10000` for the whole.
 
 use crate::seeds::{first_failure, system_for};
-use pillars_tools::actor::Actor;
-use pillars_tools::fuzz::Nemesis;
+use pillars_protocol::tools::actor::Actor;
+use pillars_protocol::tools::fuzz::Nemesis;
+use pillars_stores::paxos::{MultiPaxos, Paxos};
+use pillars_stores::pbft::{ByzantineFault, Pbft};
+use pillars_stores::raft::Raft;
 use pillars_truth::agreement::BenOr;
-use pillars_truth::byzantine::{ByzantineFault, Pbft};
-use pillars_truth::paxos::{MultiPaxos, Paxos};
-use pillars_truth::raft::Raft;
 use std::time::Instant;
 
 fn seeds() -> u64 {

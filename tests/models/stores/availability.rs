@@ -2,7 +2,7 @@
 
 use pillars_core::sim::Estimate;
 use pillars_core::traffic;
-use pillars_tools::cluster::{Outcome, ScenarioResults, Workload};
+use pillars_protocol::tools::cluster::{Outcome, ScenarioResults, Workload};
 
 /// The share of the requests to these nodes that were answered during the faults.
 pub fn answered<O: Workload>(results: &ScenarioResults<O>, nodes: &[usize]) -> Estimate {

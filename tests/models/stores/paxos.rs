@@ -6,11 +6,11 @@ use crate::precision::Precision as _;
 use crate::said::each_says;
 use crate::seeds::system_for;
 use pillars_core::sim::{Distribution, Estimate, Rng, replicate};
-use pillars_tools::actor::{Actor, Context, NoClients, Property, System};
-use pillars_tools::cluster::Scenario;
-use pillars_tools::consistency::{ConsistencyChecker, KeyValueCall};
-use pillars_tools::data;
-use pillars_truth::paxos::{
+use pillars_protocol::data;
+use pillars_protocol::tools::actor::{Actor, Context, NoClients, Property, System};
+use pillars_protocol::tools::cluster::Scenario;
+use pillars_protocol::tools::consistency::{ConsistencyChecker, KeyValueCall};
+use pillars_stores::paxos::{
     Agreement, Command, Decides, MultiPaxos, Paxos, PaxosFlaw, ReplicatedLog, SlotAgreement,
     SlotValidity, Validity, command_messages, quorum_round_trip,
 };

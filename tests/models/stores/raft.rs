@@ -5,10 +5,10 @@ use crate::availability;
 use crate::said::each_says;
 use crate::seeds::{first_failure, wrong};
 use pillars_core::sim::Distribution;
-use pillars_tools::actor::System;
-use pillars_tools::cluster::Scenario;
-use pillars_tools::fuzz::Nemesis;
-use pillars_truth::raft::{FaultSchedule, Raft};
+use pillars_protocol::tools::actor::System;
+use pillars_protocol::tools::cluster::Scenario;
+use pillars_protocol::tools::fuzz::Nemesis;
+use pillars_stores::raft::{FaultSchedule, Raft};
 
 /// How many seeds there are: `SEEDS=10000` for the whole.
 fn seeds() -> u64 {

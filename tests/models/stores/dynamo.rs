@@ -1,10 +1,10 @@
 //! The steps of a Dynamo replica, message by message.
 
-use pillars_state::protocols::{Dynamo, DynamoMessage};
-use pillars_tools::actor::System;
-use pillars_tools::actor::runtime::{Event, Output, Surroundings, Value};
-use pillars_tools::cluster::Request;
-use pillars_tools::consistency::{KeyValueCall, RegisterReply};
+use pillars_protocol::tools::actor::System;
+use pillars_protocol::tools::actor::runtime::{Event, Output, Surroundings, Value};
+use pillars_protocol::tools::cluster::Request;
+use pillars_protocol::tools::consistency::{KeyValueCall, RegisterReply};
+use pillars_stores::{Dynamo, DynamoMessage};
 
 #[test]
 fn a_read_returns_the_newest_version_and_repairs_the_nodes_that_lack_it() {
