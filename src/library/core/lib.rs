@@ -16,13 +16,13 @@ pub mod popularity;
 pub mod process;
 pub mod progress;
 #[doc(hidden)]
+pub mod rate_schedule;
+#[doc(hidden)]
 pub mod recording;
 pub mod roots;
 pub mod shedding;
 pub mod sim;
 pub mod sorting;
-#[doc(hidden)]
-pub mod tempo;
 pub mod theory;
 #[doc(hidden)]
 pub mod traffic;

@@ -53,7 +53,7 @@ pub mod fuzz {
     //! that fails.
 
     pub use crate::cluster::FaultKind;
-    pub use crate::fuzz::{Mistake, Nemesis, ReplicaCheck, Trial, Tried};
+    pub use crate::fuzz::{FuzzReport, Mistake, Nemesis, Trial, Tried};
     pub use crate::guarantees::{Consistency, Liveness};
 }
 

@@ -6,8 +6,8 @@ use super::queue::Queue;
 use super::run::{Order, Outcome, Visit};
 use pillars_core::checks::within;
 use pillars_core::number::grouped;
+use pillars_core::rate_schedule::RateSchedule;
 use pillars_core::recording::{Change, Job, Witness};
-use pillars_core::tempo::Tempo;
 use pillars_core::traffic::{Attempt, Fate, Frame, MOST_ATTEMPTS, Occupancy, Traffic};
 use std::collections::BTreeSet;
 
@@ -29,7 +29,7 @@ impl Queue {
         until: f64,
         frame: f64,
         seed: u64,
-        tempo: &Tempo,
+        rates: &RateSchedule,
         shifts: &[(f64, usize)],
     ) -> Traffic {
         self.check("LiveView", 1);
@@ -43,7 +43,7 @@ impl Queue {
         let staffed =
             unusual.map(|((from, servers), to)| (*from..to, format!("servers: {servers}")));
         let traffic = Traffic {
-            faults: tempo.periods(until).chain(staffed).collect(),
+            faults: rates.periods(until).chain(staffed).collect(),
             calls: vec!["job".to_owned()],
             nodes: 1,
             occupancy: vec![Occupancy::until(until)],
@@ -54,7 +54,7 @@ impl Queue {
         let mut camera = Camera {
             traffic,
             frame,
-            tempo,
+            rates,
             shifts,
             is_shared,
             now: 0.0,
@@ -108,7 +108,7 @@ fn departure(visit: &Visit) -> Attempt {
 struct Camera<'a> {
     traffic: Traffic,
     frame: f64,
-    tempo: &'a Tempo,
+    rates: &'a RateSchedule,
     shifts: Vec<(f64, usize)>,
     is_shared: bool,
     now: f64,
@@ -129,7 +129,7 @@ impl Camera<'_> {
             if time >= now || time > self.traffic.until {
                 return;
             }
-            let (load, servers) = (self.tempo.at(time), Some(self.servers(time)));
+            let (load, servers) = (self.rates.at(time), Some(self.servers(time)));
             self.traffic.frames.push(Frame {
                 present: vec![self.present],
                 load,
@@ -173,7 +173,7 @@ impl Witness for Camera<'_> {
     }
 
     fn gap(&self, now: f64, gap: f64) -> f64 {
-        self.tempo.delay(now, gap)
+        self.rates.delay(now, gap)
     }
 
     fn shifts(&self) -> &[(f64, usize)] {

@@ -2,7 +2,7 @@
 
 use super::rules_check::{RulesCheck, Told};
 use pillars_core::numbering::{Numbering, hash_of};
-use pillars_models::tools::model_check::liveness::{MOST, Premise, Promise};
+use pillars_models::tools::model_check::liveness::{LivenessProperty, MOST, Premise};
 use pillars_models::tools::model_check::rule_search::{
     Demands, StateSpace, Transition, When, explore,
 };
@@ -220,7 +220,11 @@ impl<'a, S: Clone + Eq + Hash + Debug> Rules<'a, S> {
             "Rules: there may be {MOST} promises with eventually or leads_to; join some into one condition"
         );
         let outcome = self.index_of(holds);
-        self.demands.progress.all.push(Promise { name: name.to_owned(), premise, outcome });
+        self.demands.progress.all.push(LivenessProperty {
+            name: name.to_owned(),
+            premise,
+            outcome,
+        });
         self
     }
 

@@ -4,7 +4,7 @@
 use super::Holds;
 use pillars_models::tools::actor::{Fuzzed, ModelCheck, Replay};
 use pillars_models::tools::consistency::Verdict;
-use pillars_models::tools::fuzz::ReplicaCheck;
+use pillars_models::tools::fuzz::FuzzReport;
 
 impl Holds for ModelCheck {
     fn verdict(&self) -> (bool, String) {
@@ -18,7 +18,7 @@ impl Holds for Replay {
     }
 }
 
-impl Holds for ReplicaCheck {
+impl Holds for FuzzReport {
     fn verdict(&self) -> (bool, String) {
         let first = self.mistakes.first();
         let found =
@@ -30,7 +30,7 @@ impl Holds for ReplicaCheck {
 
 impl Holds for Fuzzed {
     fn verdict(&self) -> (bool, String) {
-        ReplicaCheck::verdict(self)
+        FuzzReport::verdict(self)
     }
 }
 

@@ -60,7 +60,7 @@ impl From<Judged> for Verdict {
         let failure = failure.map(|it| {
             let what = it.what.trim_end_matches('.');
             let stop = if what.ends_with('?') { "" } else { "." };
-            format!("The promise “{}” is broken: {what}{stop}", it.promise)
+            format!("The promise “{}” is broken: {what}{stop}", it.property)
         });
         Self { stage: 0, runs, searched, figures, failure, run }
     }

@@ -11,7 +11,7 @@ use crate::table::Table;
 use crate::text::{counted, cut};
 use page::Page;
 use pillars_models::tools::actor::{Coverage, Fuzzed, ModelCheck, Replay, SearchEnd, System};
-use pillars_models::tools::fuzz::{Mistake, ReplicaCheck};
+use pillars_models::tools::fuzz::{FuzzReport, Mistake};
 use pillars_models::tools::number::grouped;
 use pillars_models::tools::verdict::Sign;
 use std::ops::Range;
@@ -91,7 +91,7 @@ impl Rich for Fuzzed {
 impl Page {
     /// `walks` is the number of walks, and of those with a mistake.
     fn summary(
-        check: &ReplicaCheck,
+        check: &FuzzReport,
         walks: (usize, usize),
         checks_progress: bool,
         left_out: Option<&str>,

@@ -10,7 +10,7 @@ use super::roles::Roles;
 use super::states::States;
 use super::value::Value;
 use crate::cluster::{FaultKind, Request};
-use crate::guarantees::{Fuzzer, Liveness, Marks, Promises};
+use crate::guarantees::{Fuzzer, Liveness, LivenessProperties, Marks};
 use pillars_core::sim::Rng;
 use std::any::{Any, TypeId};
 use std::sync::Arc;
@@ -55,7 +55,7 @@ pub(crate) struct Design {
     /// The names of some invariants, each with a sentence that says what it means.
     pub meanings: Vec<(&'static str, String)>,
     pub step_invariants: Vec<(&'static str, StepCondition)>,
-    pub promises: Promises<&'static str, Condition>,
+    pub properties: LivenessProperties<&'static str, Condition>,
     pub goal: Option<Goal>,
     pub explanation: Option<Arc<Test<String>>>,
     pub answers_every_call: bool,
@@ -79,7 +79,7 @@ impl Design {
 
     /// Whether the system has liveness guarantees beyond the default.
     pub fn states_progress(&self) -> bool {
-        !self.promises.all.is_empty() || self.answers_every_call
+        !self.properties.all.is_empty() || self.answers_every_call
     }
 
     /// Whether new requests must be answered.
@@ -105,7 +105,7 @@ impl Design {
     }
 
     pub fn marks(&self, states: &States) -> Marks {
-        self.promises.marks(u32::MAX, |holds| holds(states))
+        self.properties.marks(u32::MAX, |holds| holds(states))
     }
 
     /// The calls that a client may make in a request. A node's further clients have higher numbers than the nodes.

@@ -13,7 +13,7 @@ pub(crate) struct Gaps {
 }
 
 /// Stands for all promises of a system.
-pub(crate) const EVERY_PROMISE: &str = "every promise";
+pub(crate) const EVERY_PROPERTY: &str = "every promise";
 
 const IDLE: &str = "no message arrived, no timer fired and no call succeeded";
 const NO_PROGRESS: &str = "“liveness” requires nothing of a system without clients; say what must \
@@ -23,27 +23,27 @@ impl Design {
     pub(crate) fn gaps(&self, seen: Seen, successes: &Successes) -> Gaps {
         let mut empty = vec![];
         if !seen.has_arrived && seen.fired == 0 && !successes.any() {
-            empty.push((EVERY_PROMISE, IDLE.to_owned()));
+            empty.push((EVERY_PROPERTY, IDLE.to_owned()));
         }
-        empty.extend(successes.missing().into_iter().map(|why| (EVERY_PROMISE, why)));
+        empty.extend(successes.missing().into_iter().map(|why| (EVERY_PROPERTY, why)));
         let is_missing = |set: u32, at: usize| set >> at & 1 == 0;
-        for (at, (name, _)) in self.promises.sometimes.iter().enumerate() {
+        for (at, (name, _)) in self.properties.sometimes.iter().enumerate() {
             let why = || (*name, never_applied::<()>(name, None));
             empty.extend(is_missing(seen.sighted, at).then(why));
         }
-        for (at, promise) in self.promises.all.iter().enumerate() {
-            let gap = (promise.name, never_applied(promise.name, Some(&promise.premise)));
+        for (at, property) in self.properties.all.iter().enumerate() {
+            let gap = (property.name, never_applied(property.name, Some(&property.premise)));
             if is_missing(seen.due, at) && !empty.contains(&gap) {
                 empty.push(gap);
             }
         }
         let never = empty.iter().map(|it| it.1.clone()).chain(self.unused_kinds(seen)).collect();
-        if self.states_liveness && !self.object.has_clients() && self.promises.all.is_empty() {
-            empty.push((EVERY_PROMISE, NO_PROGRESS.to_owned()));
+        if self.states_liveness && !self.object.has_clients() && self.properties.all.is_empty() {
+            empty.push((EVERY_PROPERTY, NO_PROGRESS.to_owned()));
         }
         if self.fuzzer.survives_partial_partitions
             && !self.object.has_clients()
-            && self.promises.all.is_empty()
+            && self.properties.all.is_empty()
         {
             empty.push((PARTIAL, NO_PROGRESS.replace("liveness", "survives_partial_partitions")));
         }

@@ -100,10 +100,10 @@ impl Scenario {
         if demand.fails_over && demand.retries.is_none() {
             unused("`failover` has no effect, because no request is repeated; add `retries`.");
         }
-        if demand.tempo.last_change().is_some_and(|time| time >= self.until) {
+        if demand.rates.last_change().is_some_and(|time| time >= self.until) {
             unused("The load changes after the clients have stopped; raise `until`.");
         }
-        if demand.has_no_think && demand.arrivals.is_none() && demand.tempo.changes_speed() {
+        if demand.has_no_think && demand.arrivals.is_none() && demand.rates.changes_speed() {
             unused(
                 "`load_from` has no effect, because the clients do not think; give them a `think` time, or use \
                  `arrivals`.",

@@ -38,7 +38,7 @@ impl BitOrAssign for Seen {
 /// A promise of progress that has come due, and has not been kept by the end of a run.
 #[derive(Clone, Debug)]
 pub(crate) struct Debt {
-    pub promise: &'static str,
+    pub property: &'static str,
     /// The time at which it came due, in milliseconds.
     pub since: f64,
     /// The request that waits, if the guarantee is about one, and otherwise the states of the nodes in words.

@@ -30,7 +30,7 @@ pub struct Tried {
 
 /// The result of the fuzzer's simulated runs.
 #[derive(Clone, Debug)]
-pub struct ReplicaCheck {
+pub struct FuzzReport {
     /// The result of each trial, in the order of [`Trial::ALL`].
     pub tried: Vec<Tried>,
     /// The violated properties: causes before their consequences, and otherwise the most frequently violated first.
@@ -45,7 +45,7 @@ pub struct ReplicaCheck {
 
 /// A check, with what a system of actors needs to complete it.
 pub(crate) struct Tested {
-    pub check: ReplicaCheck,
+    pub check: FuzzReport,
     /// The run that shows each bug.
     pub shown: Vec<Option<Shown>>,
     pub seen: Seen,
@@ -116,7 +116,7 @@ impl Fuzzer {
         let doubt = doubt
             .or(is_empty
                 .then(|| "no acknowledged update was counted by `Workload::lost`".to_owned()));
-        let check = ReplicaCheck { tried, mistakes, never, undecided, doubt };
+        let check = FuzzReport { tried, mistakes, never, undecided, doubt };
         Tested { check, shown, seen, successes, left_out }
     }
 
@@ -349,7 +349,7 @@ impl Search {
     }
 }
 
-impl ReplicaCheck {
+impl FuzzReport {
     /// Whether all properties held in every run, and the runs leave no [`doubt`](ReplicaCheck::doubt).
     pub fn holds(&self) -> bool {
         self.judgement().holds()

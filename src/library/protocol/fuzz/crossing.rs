@@ -16,7 +16,7 @@ const EFFORT: usize = 300_000;
 
 pub(crate) struct Crossing<'a> {
     pub design: &'a Design,
-    pub promise: &'a str,
+    pub property: &'a str,
     /// The reads that are made once the nodes have settled.
     pub requests: &'a [Step],
 }
@@ -45,7 +45,7 @@ impl Crossing<'_> {
 
         let length = world.take_rounds()?;
         world.take(&Step::new(0, Action::End(Ending::Loop(length))));
-        let is_broken = world.breach.as_ref().is_some_and(|(it, _)| *it == self.promise);
+        let is_broken = world.breach.as_ref().is_some_and(|(it, _)| *it == self.property);
         (is_broken && world.latest.early_timer.is_none()).then_some(())
     }
 }

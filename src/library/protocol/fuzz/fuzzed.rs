@@ -1,6 +1,6 @@
 //! A system under the fuzzer.
 
-use super::campaign::{ReplicaCheck, Tested};
+use super::campaign::{FuzzReport, Tested};
 use super::crossing::Crossing;
 use super::report::{Lack, Mistake, Shown};
 use super::thinned::Thinned;
@@ -38,11 +38,11 @@ const NARROW: usize = 150_000;
 /// The steps of a schedule, without their times.
 type Steps<'a> = &'a dyn Fn(&Schedule) -> Vec<Step>;
 
-/// The result of `System::fuzz`. It has the fields and methods of a `ReplicaCheck`, such as `holds`,
+/// The result of `System::fuzz`. It has the fields and methods of a `FuzzReport`, such as `holds`,
 /// `mistakes` and `never`, and a counterexample for each bug.
 #[derive(Clone, Debug)]
 pub struct Fuzzed {
-    check: ReplicaCheck,
+    check: FuzzReport,
     counterexamples: Vec<Replay>,
     walks: (usize, usize),
     checks_progress: bool,
@@ -185,9 +185,9 @@ impl Fuzzed {
 }
 
 impl Deref for Fuzzed {
-    type Target = ReplicaCheck;
+    type Target = FuzzReport;
 
-    fn deref(&self) -> &ReplicaCheck {
+    fn deref(&self) -> &FuzzReport {
         &self.check
     }
 }
@@ -199,21 +199,21 @@ fn mistake_of(run: &Replay) -> Option<Mistake> {
 }
 
 /// The steps that show how a promise is broken.
-fn showing(design: &Design, steps: Steps, shown: &Shown, promise: &str) -> Vec<Step> {
+fn showing(design: &Design, steps: Steps, shown: &Shown, property: &str) -> Vec<Step> {
     let mut all = steps(&shown.schedule);
-    if promise == FLOODS {
+    if property == FLOODS {
         all.truncate(design.roles.nodes() + FLOOD_STEPS);
     }
     let Some(Lack { requests, calm, loses }) = &shown.lack else { return all };
     let is_late = |step: &Step| match &step.action {
         Action::Request { request, .. } => {
-            promise != EVERY_CALL && requests.contains(&request.number())
+            property != EVERY_CALL && requests.contains(&request.number())
         }
         _ => false,
     };
     let requests: Vec<Step> = all.iter().filter(|it| is_late(it)).cloned().collect();
     all.truncate(REPLAYED);
-    let starved = Starved { design, promise, loses: *loses, requests: requests.clone() };
+    let starved = Starved { design, property, loses: *loses, requests: requests.clone() };
     let first = all.iter().position(is_late).unwrap_or(all.len());
     let calm = steps(&shown.schedule.until(*calm)).len().min(first);
     // A request may fail only among others, or only before the nodes have settled.
@@ -235,10 +235,10 @@ fn showing(design: &Design, steps: Steps, shown: &Shown, promise: &str) -> Vec<S
 
     // Reads may go wrong only because messages cross. The clients' requests alone make the nodes differ most.
     let with_crossing = || {
-        [Consistency::Eventual.name(), KEPT].contains(&promise).then_some(())?;
+        [Consistency::Eventual.name(), KEPT].contains(&property).then_some(())?;
         let is_asked = |it: &&Step| it.is_start() || matches!(it.action, Action::Request { .. });
         let asked: Vec<Step> = all[..first].iter().filter(is_asked).cloned().collect();
-        let crossing = Crossing { design, promise, requests: &requests };
+        let crossing = Crossing { design, property, requests: &requests };
         [&asked, &all[..calm], &all[..first]].into_iter().find_map(|it| crossing.shortest(it))
     };
     let found = found.or_else(with_crossing).or_else(among_others).or_else(from_start);

@@ -14,7 +14,7 @@ mod thinned;
 mod trial;
 mod violations;
 
-pub use campaign::{ReplicaCheck, Tried};
+pub use campaign::{FuzzReport, Tried};
 pub use fuzzed::Fuzzed;
 pub use nemesis::Nemesis;
 pub use report::Mistake;

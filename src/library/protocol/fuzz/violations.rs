@@ -195,10 +195,10 @@ impl Judge<'_> {
         let mut all: Vec<Violation> = vec![];
         for debt in &outcome.watched.debts {
             let is_overdue = is_promised && debt.since <= outcome.settled - settling / 2.0;
-            if is_overdue && all.iter().all(|it| it.property != debt.promise) {
+            if is_overdue && all.iter().all(|it| it.property != debt.property) {
                 let evidence =
                     debt.request.map_or(Evidence::Owed(debt.clone()), Evidence::Unanswered);
-                all.push(lack(debt.promise, outcome, evidence));
+                all.push(lack(debt.property, outcome, evidence));
             }
         }
         all

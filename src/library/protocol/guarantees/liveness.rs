@@ -1,4 +1,4 @@
-//! Promises of progress, for actors and for rules. A promise comes *due*, and is then *owed* until its outcome holds.
+//! Liveness properties, for actors and for rules. A property comes *due*, and is then *owed* until its outcome holds.
 
 /// The most liveness guarantees, and the most `sometimes` conditions. A set of them is one number.
 pub const MOST: usize = 32;
@@ -17,7 +17,7 @@ pub enum Premise<Condition> {
 
 #[derive(Clone)]
 #[doc(hidden)]
-pub struct Promise<Name, Condition> {
+pub struct LivenessProperty<Name, Condition> {
     pub name: Name,
     pub premise: Premise<Condition>,
     pub outcome: Condition,
@@ -25,12 +25,12 @@ pub struct Promise<Name, Condition> {
 
 #[derive(Clone)]
 #[doc(hidden)]
-pub struct Promises<Name, Condition> {
-    pub all: Vec<Promise<Name, Condition>>,
+pub struct LivenessProperties<Name, Condition> {
+    pub all: Vec<LivenessProperty<Name, Condition>>,
     pub sometimes: Vec<(Name, Condition)>,
 }
 
-impl<Name, Condition> Default for Promises<Name, Condition> {
+impl<Name, Condition> Default for LivenessProperties<Name, Condition> {
     fn default() -> Self {
         Self { all: vec![], sometimes: vec![] }
     }
@@ -54,7 +54,7 @@ pub(crate) fn members(set: u32) -> impl Iterator<Item = usize> {
     (0..MOST - set.leading_zeros() as usize).filter(move |at| set >> at & 1 == 1)
 }
 
-impl<Name, Condition> Promises<Name, Condition> {
+impl<Name, Condition> LivenessProperties<Name, Condition> {
     pub(crate) fn is_empty(&self) -> bool {
         self.all.is_empty() && self.sometimes.is_empty()
     }

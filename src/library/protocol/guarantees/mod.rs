@@ -10,7 +10,7 @@ pub(crate) use assumptions::{ANSWERED, AVAILABLE, CHECKER, DRIFT, Fuzzer, PARTIA
 pub use assumptions::{Consistency, Liveness};
 pub(crate) use explain::{Inconsistency, Undecided, listed, not_valid};
 pub(crate) use liveness::{
-    MOST, Marks, Obligations, Premise, Promise, Promises, members, never_applied,
+    LivenessProperties, LivenessProperty, MOST, Marks, Obligations, Premise, members, never_applied,
 };
 pub(crate) use successes::{Fate, Successes, quoted};
 pub(crate) use verdict::{Judgement, Sign};

@@ -85,7 +85,7 @@ impl<O: Service> Simulation<'_, O> {
     ) -> Option<Replay> {
         let steps = Some(self.steps(schedule)).filter(|steps| steps.len() <= most)?;
         let starved =
-            |loses| Starved { design: self.design, promise: EVERY_CALL, loses, requests: vec![] };
+            |loses| Starved { design: self.design, property: EVERY_CALL, loses, requests: vec![] };
         // A run that needs no loss is simpler, and fits an earlier stage.
         let short = || {
             [false, true]

@@ -50,7 +50,7 @@ pub struct Examination<'a> {
 #[non_exhaustive]
 pub struct Failure {
     /// The guarantee, such as "every call is answered".
-    pub promise: &'static str,
+    pub property: &'static str,
     /// How it was broken, in words.
     pub what: String,
     /// A run that shows it, if one was asked for and is short enough.
@@ -58,8 +58,8 @@ pub struct Failure {
 }
 
 impl Failure {
-    pub(super) const fn told(promise: &'static str, what: String) -> Self {
-        Self { promise, what, run: None }
+    pub(super) const fn told(property: &'static str, what: String) -> Self {
+        Self { property, what, run: None }
     }
 
     /// The failure of a run, if it breaks a promise. The run is shrunk if it will be shown.
@@ -69,7 +69,7 @@ impl Failure {
         let shrinks = how.shows_run && !is_slow && !run.is_endless();
         let run = if shrinks { run.shrunk(SHRINKING, how.progress) } else { run };
         let broken = run.broken()?.clone();
-        Some(Self { promise: broken.property, what: broken.what, run: Some(run) })
+        Some(Self { property: broken.property, what: broken.what, run: Some(run) })
     }
 }
 
@@ -218,7 +218,7 @@ impl<O: Service> Run<O> {
         let what = shown.map_or(what, |it| {
             format!("{}. The run is a part of one in which {}", it.what, self.story)
         });
-        Failure { promise: EVERY_CALL, what, run }
+        Failure { property: EVERY_CALL, what, run }
     }
 
     /// Shrinks a run that breaks a safety property, if its steps are given, and describes it.
@@ -226,14 +226,14 @@ impl<O: Service> Run<O> {
         &self,
         system: &System<O>,
         mut outcome: Outcome<O>,
-        (promise, at): (&'static str, f64),
+        (property, at): (&'static str, f64),
         whole: Option<Schedule>,
         how: Examination,
     ) -> Failure {
         let simulation = self.simulation(system);
         let fails = |it: &Outcome<O>, _: &Schedule| {
             (how.progress)();
-            breach(system, it).is_some_and(|it| it.0 == promise)
+            breach(system, it).is_some_and(|it| it.0 == property)
         };
         let short = whole.map(|whole| shortened(whole.until(at), &simulation, EFFORT, &fails).0);
         let run = short.as_ref().and_then(|short| simulation.replay(short, SHOWN));
@@ -243,11 +243,11 @@ impl<O: Service> Run<O> {
         if let Some(short) = &short {
             outcome = simulation.follow(short, false).0;
         }
-        let what = match outcome.broken.filter(|it| it.property == promise) {
+        let what = match outcome.broken.filter(|it| it.property == property) {
             Some(broken) => broken.what,
             None => inconsistency(system, &outcome.history).unwrap_or_default(),
         };
-        Failure { promise, what, run }
+        Failure { property, what, run }
     }
 }
 

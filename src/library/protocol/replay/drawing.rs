@@ -103,8 +103,8 @@ impl Drawing {
             self.labels[number].clone_from(&label);
             self.event(number, label, false);
         }
-        if let Some(promise) = broken {
-            self.event(number, format!("broken: {promise}"), true);
+        if let Some(property) = broken {
+            self.event(number, format!("broken: {property}"), true);
         }
     }
 

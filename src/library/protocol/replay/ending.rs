@@ -6,7 +6,8 @@ use crate::actor::{Breach, EVERY_CALL};
 use crate::cluster::KEPT;
 use crate::encoding::Data;
 use crate::guarantees::{
-    ANSWERED, AVAILABLE, Consistency, Liveness, Obligations, Premise, Promise, RECOVERS, members,
+    ANSWERED, AVAILABLE, Consistency, Liveness, LivenessProperty, Obligations, Premise, RECOVERS,
+    members,
 };
 use pillars_core::number::grouped;
 use pillars_core::numbering::hash_of;
@@ -131,20 +132,20 @@ impl World<'_> {
             }
             Ending::Late => {
                 let mut later = self.fork();
-                let lasts = self.design.promises.for_good() != 0;
+                let lasts = self.design.properties.for_good() != 0;
                 later.settle(PATIENCE, |it| !lasts && it.is_paid());
                 let how = format!("{} more steps without faults do not help", grouped(PATIENCE));
                 let ending = if later.rests() { Ending::Rest } else { ending };
                 (later.unpaid(ending, self.number).filter(|_| later.breach.is_none()), how)
             }
         };
-        let (node, (promise, what)) = unpaid?;
+        let (node, (property, what)) = unpaid?;
         // A run that ends is stuck only if something was still to happen.
-        let mut at_rest = members(self.design.promises.at_rest());
-        let may_end = [Consistency::Eventual.name(), KEPT].contains(&promise)
-            || at_rest.any(|at| self.design.promises.all[at].name == promise);
+        let mut at_rest = members(self.design.properties.at_rest());
+        let may_end = [Consistency::Eventual.name(), KEPT].contains(&property)
+            || at_rest.any(|at| self.design.properties.all[at].name == property);
         let how = if may_end && ending == Ending::Rest { "nothing more can happen" } else { &how };
-        Some((node, (promise, format!("{how}, and {what}"))))
+        Some((node, (property, format!("{how}, and {what}"))))
     }
 
     /// The level of liveness from which progress is promised in this run, if there is one.
@@ -162,24 +163,24 @@ impl World<'_> {
     pub fn unpaid(&self, ending: Ending, since: usize) -> Option<(usize, Breach)> {
         let (design, level) = (self.design, self.level()?);
         let is_stated = design.fuzzer.stated_liveness() >= level;
-        let promise = match level {
+        let property = match level {
             Liveness::WithMinorityDown => AVAILABLE,
             Liveness::AfterFaults => RECOVERS,
             _ => ANSWERED,
         };
         let call = self.calls.iter().find_map(|it| match (it.is_new, &it.answer) {
-            (true, None | Some(None)) if design.fuzzer.liveness >= level => Some((it, promise)),
+            (true, None | Some(None)) if design.fuzzer.liveness >= level => Some((it, property)),
             (_, None) if design.answers_every_call && is_stated => Some((it, EVERY_CALL)),
             _ => None,
         });
-        if let Some((call, promise)) = call {
+        if let Some((call, property)) = call {
             let fate = if call.answer.is_some() { "is refused" } else { "gets no answer" };
-            return Some((call.node, (promise, format!("{} {fate}", self.named(call)))));
+            return Some((call.node, (property, format!("{} {fate}", self.named(call)))));
         }
         let Obligations { owed, since: owed_since, .. } = &self.obligations;
-        let is_broken = |(at, promise): &(usize, &Promise<_, _>)| {
+        let is_broken = |(at, property): &(usize, &LivenessProperty<_, _>)| {
             let (is_owed, owed_since) = (owed >> at & 1 == 1, owed_since[*at]);
-            match (&promise.premise, ending) {
+            match (&property.premise, ending) {
                 (_, Ending::Rest) => is_owed,
                 (Premise::Rest, _) => false,
                 (Premise::Always, Ending::Loop(_)) => is_owed || owed_since > since,
@@ -187,12 +188,14 @@ impl World<'_> {
                 _ => is_owed && owed_since <= since,
             }
         };
-        let broken = design.promises.all.iter().enumerate().find(is_broken).filter(|_| is_stated);
-        let Some((_, promise)) = broken else { return self.disagreement().or_else(|| self.loss()) };
+        let broken = design.properties.all.iter().enumerate().find(is_broken).filter(|_| is_stated);
+        let Some((_, property)) = broken else {
+            return self.disagreement().or_else(|| self.loss());
+        };
         let nodes = design.each_described(&self.states()).join("\n  ");
         let what = format!("the promise is not kept. The nodes are:\n  {nodes}");
         let latest = self.steps.last().map_or(0, |step| step.node);
-        Some((latest, (promise.name, what)))
+        Some((latest, (property.name, what)))
     }
 
     /// Two equal calls that were made after the faults, and contradict eventual consistency.

@@ -228,7 +228,7 @@ impl Replay {
         let fails = |world: &mut World| {
             progress();
             match &world.breach {
-                Some((promise, _)) => *promise == broken.property,
+                Some((property, _)) => *property == broken.property,
                 None if broken.property != model.safety_name() => false,
                 None => matches!(design.object.admits(model, &world.ledger), Ok(false)),
             }

@@ -16,7 +16,7 @@ const EFFORT: usize = 300_000;
 
 pub(crate) struct Starved<'a> {
     pub design: &'a Design,
-    pub promise: &'a str,
+    pub property: &'a str,
     /// Whether the messages that the steps leave in flight were lost.
     pub loses: bool,
     /// The requests that are made once the nodes have settled.
@@ -81,21 +81,21 @@ impl Starved<'_> {
             world.take(&Step::new(request.node, request.action.clone())).then_some(())?;
         }
         // A promise about the nodes may yet come due.
-        let is_done = |world: &World| world.design.promises.all.is_empty() && world.is_paid();
+        let is_done = |world: &World| world.design.properties.all.is_empty() && world.is_paid();
         let (start, ending) = (world.steps.len(), world.settle(PATIENCE, is_done));
         let since = match ending {
             Ending::Rest => world.number,
             Ending::Loop(length) => world.number - length,
             Ending::Late => world.number.saturating_sub(PATIENCE / 2),
         };
-        let (_, (promise, _)) = world.unpaid(ending, since)?;
+        let (_, (property, _)) = world.unpaid(ending, since)?;
         // A run that needs none of its faults breaks the promise of a lower level.
-        let is_simpler = promise == ANSWERED && [RECOVERS, AVAILABLE].contains(&self.promise);
-        if world.breach.is_some() || promise != self.promise && !is_simpler {
+        let is_simpler = property == ANSWERED && [RECOVERS, AVAILABLE].contains(&self.property);
+        if world.breach.is_some() || property != self.property && !is_simpler {
             return None;
         }
         let mut steps = world.steps.clone();
-        let for_good = self.design.promises.for_good();
+        let for_good = self.design.properties.for_good();
         if ending == Ending::Late && (!world.is_paid() || for_good != 0) {
             let owed =
                 members(world.obligations.owed & !for_good).map(|at| world.obligations.since[at]);

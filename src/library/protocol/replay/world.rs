@@ -113,7 +113,7 @@ impl<'a> World<'a> {
             timetable: design.fuzzer.timers_wait().then(|| Timetable::new(design)).flatten(),
             random: None,
             monitor: design.monitor.clone(),
-            obligations: Obligations::new(design.promises.at_start()),
+            obligations: Obligations::new(design.properties.at_start()),
             calls: vec![],
             are_faults_over: false,
             cut_off: vec![],
@@ -399,7 +399,7 @@ impl<'a> World<'a> {
     /// The promise that is broken after a step of this node, if one is.
     fn judge(&mut self, node: usize, has_new_history: bool) -> Option<Breach> {
         let (design, has_started) = (self.design, self.has_started());
-        if has_started && !design.promises.is_empty() {
+        if has_started && !design.properties.is_empty() {
             self.obligations.note(design.marks(&self.states()), self.number);
         }
         if !self.judges_states {

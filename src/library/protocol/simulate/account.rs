@@ -30,7 +30,7 @@ impl<'a> Account<'a> {
     pub fn new(design: &'a Design, scenario: &Scenario) -> Self {
         Self {
             design,
-            obligations: Obligations::new(design.promises.at_start()),
+            obligations: Obligations::new(design.properties.at_start()),
             calls: BTreeMap::new(),
             crashes: vec![],
             time: 0.0,
@@ -82,25 +82,26 @@ impl<'a> Account<'a> {
 
     #[inline]
     pub fn sees(&mut self, states: &States) {
-        if !self.design.promises.is_empty() {
+        if !self.design.properties.is_empty() {
             let before = self.obligations.owed;
             self.obligations.note(self.design.marks(states), self.time);
             if self.settled.contains(&self.time) {
-                self.relapsed |= (before | self.obligations.owed) & self.design.promises.for_good();
+                self.relapsed |=
+                    (before | self.obligations.owed) & self.design.properties.for_good();
             }
         }
     }
 
     /// The account at the end of the run.
     pub fn closed(&self, states: &States, seen: Seen) -> Watched {
-        let (promises, Obligations { owed, since, raised, sighted }) =
-            (&self.design.promises, &self.obligations);
-        let at_rest = promises.at_rest();
+        let (properties, Obligations { owed, since, raised, sighted }) =
+            (&self.design.properties, &self.obligations);
+        let at_rest = properties.at_rest();
         let is_silent = self.time <= self.settled.start;
         let rests = is_silent && states.nodes.iter().all(|node| node.timers.is_empty());
         let counted = if rests { u32::MAX } else { !at_rest };
         let promised = members(owed & counted | self.relapsed).map(|at| Debt {
-            promise: promises.all[at].name,
+            property: properties.all[at].name,
             since: match 1 << at {
                 it if it & at_rest != 0 => self.time,
                 it if it & self.relapsed != 0 => 0.0,
@@ -110,7 +111,7 @@ impl<'a> Account<'a> {
             states: self.design.described(states),
         });
         let called = self.calls.iter().map(|(request, (_, since))| Debt {
-            promise: EVERY_CALL,
+            property: EVERY_CALL,
             since: *since,
             request: Some(request.number()),
             states: String::new(),

@@ -307,7 +307,8 @@ impl Nodes for Simulated<'_> {
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)> {
         let states = States::new(&self.nodes, self.answered);
         let own = self.monitor.breach(node, &states).or(self.broken_step.take());
-        let has_conditions = !self.design.invariants.is_empty() || !self.design.promises.is_empty();
+        let has_conditions =
+            !self.design.invariants.is_empty() || !self.design.properties.is_empty();
         if own.is_some() || !has_conditions || self.started < self.nodes.len() {
             return own;
         }

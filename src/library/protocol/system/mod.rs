@@ -13,7 +13,9 @@ use crate::check::{ModelCheck, StateSearch};
 use crate::cluster::{FaultKind, Outcome, Protocol, Scenario, ScenarioResults, SpaceTime};
 use crate::encoding::Data;
 use crate::fuzz::{Fuzzed, mark_inventions};
-use crate::guarantees::{Consistency, Fuzzer, Liveness, MOST, Premise, Promise, Promises};
+use crate::guarantees::{
+    Consistency, Fuzzer, Liveness, LivenessProperties, LivenessProperty, MOST, Premise,
+};
 use crate::replay::Replay;
 use crate::simulate::Simulation;
 use pillars_core::checks::within;
@@ -133,7 +135,7 @@ impl<O: Service> System<O> {
             invariants: vec![],
             meanings: vec![],
             step_invariants: vec![],
-            promises: Promises::default(),
+            properties: LivenessProperties::default(),
             goal: None,
             explanation: None,
             answers_every_call: false,
@@ -500,8 +502,8 @@ impl<O: Service> System<O> {
         name: &'static str,
         holds: impl Fn(&States) -> bool + Send + Sync + 'static,
     ) -> Self {
-        has_room("System::sometimes", self.design.promises.sometimes.len());
-        self.changed(|design| design.promises.sometimes.push((name, Arc::new(holds))))
+        has_room("System::sometimes", self.design.properties.sometimes.len());
+        self.changed(|design| design.properties.sometimes.push((name, Arc::new(holds))))
     }
 
     /// Guarantees that a condition holds at some moment of every run whose faults end.
@@ -534,7 +536,7 @@ impl<O: Service> System<O> {
     ) -> Self {
         self.promised(
             "System::eventually",
-            Promise { name, premise: Premise::Start, outcome: Arc::new(holds) },
+            LivenessProperty { name, premise: Premise::Start, outcome: Arc::new(holds) },
         )
     }
 
@@ -549,8 +551,9 @@ impl<O: Service> System<O> {
         name: &'static str,
         holds: impl Fn(&States) -> bool + Send + Sync + 'static,
     ) -> Self {
-        let promise = Promise { name, premise: Premise::Always, outcome: Arc::new(holds) as _ };
-        self.promised("System::eventually_always", promise)
+        let property =
+            LivenessProperty { name, premise: Premise::Always, outcome: Arc::new(holds) as _ };
+        self.promised("System::eventually_always", property)
     }
 
     /// Guarantees that whenever `premise` holds, `outcome` holds then or later, in every run whose faults
@@ -566,7 +569,10 @@ impl<O: Service> System<O> {
         outcome: impl Fn(&States) -> bool + Send + Sync + 'static,
     ) -> Self {
         let premise = Premise::Holds(Arc::new(premise) as Condition);
-        self.promised("System::leads_to", Promise { name, premise, outcome: Arc::new(outcome) })
+        self.promised(
+            "System::leads_to",
+            LivenessProperty { name, premise, outcome: Arc::new(outcome) },
+        )
     }
 
     /// Guarantees that a condition holds whenever no message is in flight and no timer is set. If that
@@ -582,7 +588,7 @@ impl<O: Service> System<O> {
     ) -> Self {
         self.promised(
             "System::at_end",
-            Promise { name, premise: Premise::Rest, outcome: Arc::new(holds) },
+            LivenessProperty { name, premise: Premise::Rest, outcome: Arc::new(holds) },
         )
     }
 
@@ -705,9 +711,9 @@ impl<O: Service> System<O> {
     }
 
     #[track_caller]
-    fn promised(self, place: &str, promise: Promise<&'static str, Condition>) -> Self {
-        has_room(place, self.design.promises.all.len());
-        self.changed(|design| design.promises.all.push(promise))
+    fn promised(self, place: &str, property: LivenessProperty<&'static str, Condition>) -> Self {
+        has_room(place, self.design.properties.all.len());
+        self.changed(|design| design.properties.all.push(property))
     }
 
     fn changed(mut self, change: impl FnOnce(&mut Design)) -> Self {

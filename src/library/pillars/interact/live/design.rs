@@ -6,7 +6,7 @@ use crate::experiment::OverTime;
 use crate::tools::cluster::{Scenario, Visibility};
 use crate::tools::consistency::Verdict;
 use crate::work::Queue;
-use pillars_core::tempo::Tempo;
+use pillars_core::rate_schedule::RateSchedule;
 use pillars_core::traffic::Traffic;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -171,17 +171,17 @@ impl Model {
                 (traffic, Some(verdict))
             }
             Self::Queue { queue, until, seed } => {
-                let (mut tempo, mut shifts) = (Tempo::default(), vec![]);
+                let (mut rates, mut shifts) = (RateSchedule::default(), vec![]);
                 for Intervention { at, action } in script {
                     match action {
-                        Action::Load(factor) => tempo.set(*at, *factor),
+                        Action::Load(factor) => rates.set(*at, *factor),
                         Action::Servers(count) => shifts.push((*at, *count)),
                         _ => {}
                     }
                 }
-                let mut traffic = queue.disturbed(*until, self.frame(), *seed, &tempo, &shifts);
+                let mut traffic = queue.disturbed(*until, self.frame(), *seed, &rates, &shifts);
                 traffic.faults.retain(|(_, label)| !label.starts_with("load"));
-                traffic.faults.extend(unusual_loads(queue, &tempo, &shifts, *until));
+                traffic.faults.extend(unusual_loads(queue, &rates, &shifts, *until));
                 (traffic, None)
             }
         };
@@ -197,17 +197,17 @@ impl Model {
 /// The periods in which the reader has changed a queue's arrivals, each labelled with its load λ / (c μ).
 fn unusual_loads(
     queue: &Queue,
-    tempo: &Tempo,
+    rates: &RateSchedule,
     shifts: &[(f64, usize)],
     until: f64,
 ) -> Vec<(Range<f64>, String)> {
     let shifts = [&[(0.0, queue.servers())], shifts].concat();
     let mut periods = vec![];
-    for (changed, _) in tempo.periods(until) {
+    for (changed, _) in rates.periods(until) {
         let ends = shifts.iter().skip(1).map(|(from, _)| *from).chain([until]);
         for ((from, servers), to) in shifts.iter().zip(ends) {
             let during = changed.start.max(*from)..changed.end.min(to);
-            let load = queue.offered_load() * tempo.at(during.start) / *servers as f64;
+            let load = queue.offered_load() * rates.at(during.start) / *servers as f64;
             let load: f64 = format!("{load:.2e}").parse().unwrap_or(load);
             periods.extend((!during.is_empty()).then(|| (during, format!("load {load}"))));
         }

@@ -76,9 +76,9 @@ fn wrong_in_the_end(mut world: World, node: usize) -> Option<Vec<Step>> {
     }
 
     let read = design.object.calls(0).into_iter().find(|call| design.object.is_read(call))?;
-    let breaks = |promise, nodes: &[usize]| {
+    let breaks = |property, nodes: &[usize]| {
         let requests = nodes.iter().map(|node| request(&world, *node, read.clone())).collect();
-        Starved { design, promise, loses: false, requests }.shortest(&world.steps, 0, &|| ())
+        Starved { design, property, loses: false, requests }.shortest(&world.steps, 0, &|| ())
     };
     breaks(Consistency::Eventual.name(), &[node, (node + 1) % serving])
         .or_else(|| breaks(KEPT, &[node]))

@@ -79,6 +79,10 @@ fn starved(mut world: World, random: &mut Rng) -> Option<Vec<Step>> {
 
     // A refusal counts as an answer here, as it does in the search.
     let ending = if ending == Ending::Rest { ending } else { Ending::Late };
-    let (_, (promise, _)) = world.unpaid(ending, world.number).filter(|_| !world.is_paid())?;
-    Starved { design, promise, loses: false, requests }.shortest(&world.steps[..crashed], 0, &|| ())
+    let (_, (property, _)) = world.unpaid(ending, world.number).filter(|_| !world.is_paid())?;
+    Starved { design, property, loses: false, requests }.shortest(
+        &world.steps[..crashed],
+        0,
+        &|| (),
+    )
 }

@@ -7,7 +7,7 @@ use super::result::{ModelCheck, counted};
 use super::stages::Stages;
 use super::superseding::try_superseding;
 use crate::actor::Design;
-use crate::check::gaps::EVERY_PROMISE;
+use crate::check::gaps::EVERY_PROPERTY;
 use crate::cluster::{FaultKind, Kinds, kind_of};
 use crate::guarantees::{Liveness, Successes, quoted};
 use crate::replay::{Action, Replay, Walks};
@@ -177,7 +177,7 @@ impl ModelCheck {
         }
         self.leaves_out(successes.leave_out(kinds, false));
         for why in successes.missing() {
-            self.promises = self.promises.clone().unchecked(EVERY_PROMISE, &why);
+            self.properties = self.properties.clone().unchecked(EVERY_PROPERTY, &why);
             self.never.push(why);
         }
     }

@@ -1,7 +1,7 @@
 //! The first sentences of a model check's verdict, which say within which bounds it holds.
 
 use super::result::{Allowance, Bounds, Coverage, ModelCheck, ProgressBounds, SearchEnd, up_to};
-use crate::check::gaps::EVERY_PROMISE;
+use crate::check::gaps::EVERY_PROPERTY;
 use crate::guarantees::{Sign, listed};
 
 /// The most bounds that a verdict names.
@@ -35,13 +35,13 @@ impl ModelCheck {
 
     /// The verdict on searches that have finished, and have found no run.
     fn finished(&self) -> String {
-        let unchecked = self.promises.promises().iter().find(|it| it.sign == Sign::Unchecked);
+        let unchecked = self.properties.promises().iter().find(|it| it.sign == Sign::Unchecked);
         let (bounds, conflicts) = (self.complete_bounds(), self.conflicts());
         let uncovered = (!self.uncovered.is_empty())
             .then(|| format!("this does not cover {}", listed(self.uncovered.clone(), "or")));
 
         match (unchecked, &self.progress) {
-            (Some(it), _) if it.promise == EVERY_PROMISE || self.never.contains(&it.why) => {
+            (Some(it), _) if it.promise == EVERY_PROPERTY || self.never.contains(&it.why) => {
                 format!("The search proves nothing, because {}.", it.why)
             }
             (Some(it), _) => format!(

@@ -77,7 +77,7 @@ impl Evidence<'_> {
             let is_checked = is_checked && progress.complete.is_some();
             (!is_checked).then(|| obstacle.clone().unwrap_or_else(|| why.to_owned()))
         };
-        let stated = design.promises.all.iter().map(|it| it.name);
+        let stated = design.properties.all.iter().map(|it| it.name);
         let stated = stated.chain(design.answers_every_call.then_some(EVERY_CALL));
         let mut all: Vec<_> =
             stated.map(|name| (name, unless(!progress.falls_short, UNFINISHED))).collect();
@@ -110,7 +110,7 @@ impl Evidence<'_> {
 
     pub fn judgement(&self, gaps: &Gaps) -> Judgement {
         let (mut judgement, liveness) = (Judgement::default(), self.liveness());
-        let sometimes = self.design.promises.sometimes.iter().map(|it| it.0);
+        let sometimes = self.design.properties.sometimes.iter().map(|it| it.0);
         // An unfinished search explains why a promise has never applied, and an empty one why no call was answered.
         let (stated, implied) =
             liveness.split_at(liveness.iter().take_while(|it| it.0 != NEW_CALL).count());

@@ -9,10 +9,10 @@ use crate::guarantees::members;
 impl Stalls<'_, '_> {
     /// The promises that a loop can break.
     fn debts(&self) -> Vec<Debt<'_>> {
-        let promises = &self.space.design.promises;
-        let stated = members(self.met.due & !promises.at_rest()).map(|at| Debt {
+        let properties = &self.space.design.properties;
+        let stated = members(self.met.due & !properties.at_rest()).map(|at| Debt {
             is_owed: Box::new(move |state| self.state(state).1.owed >> at & 1 == 1),
-            is_for_good: promises.for_good() >> at & 1 == 1,
+            is_for_good: properties.for_good() >> at & 1 == 1,
         });
         let is_owed = Box::new(|state| self.state(state).1.calls != 0);
         stated.chain([Debt { is_owed, is_for_good: false }]).collect()

@@ -1,6 +1,6 @@
 //! The result of a model check: what was covered, and what was found.
 
-use crate::check::gaps::EVERY_PROMISE;
+use crate::check::gaps::EVERY_PROPERTY;
 use crate::guarantees::{Judgement, listed};
 use crate::replay::Replay;
 use pillars_core::number::grouped;
@@ -183,7 +183,7 @@ pub struct ModelCheck {
     pub(super) assumptions: String,
     pub(super) never: Vec<String>,
     /// What has become of each promise, if no run was found and the searches were finished.
-    pub(super) promises: Judgement,
+    pub(super) properties: Judgement,
     /// The bounds within which progress was checked, if it was.
     pub(super) progress: Option<ProgressBounds>,
     /// The promises and the kinds of call for which the bounds of the first sentence do not hold.
@@ -211,8 +211,8 @@ impl ModelCheck {
             (Some(Some(broken)), _) => none.broken(broken.property),
             (Some(None), goal) => none.held(goal.as_deref().unwrap_or_default()),
             (None, Some(goal)) => none.unchecked(goal, "the goal is not reached"),
-            (None, None) if self.is_finished() => self.promises.clone(),
-            (None, None) => none.unchecked(EVERY_PROMISE, "the search has not finished"),
+            (None, None) if self.is_finished() => self.properties.clone(),
+            (None, None) => none.unchecked(EVERY_PROPERTY, "the search has not finished"),
         }
     }
 
@@ -253,7 +253,7 @@ impl ModelCheck {
     /// Why the searches prove nothing although they have found no violated guarantee, as a clause: nothing
     /// has happened, a kind of call has never succeeded, or a guarantee has never applied or is not checked.
     pub fn doubt(&self) -> Option<&str> {
-        self.promises.doubt().filter(|_| self.found.is_none())
+        self.properties.doubt().filter(|_| self.found.is_none())
     }
 
     pub(super) fn is_flooded(&self) -> bool {

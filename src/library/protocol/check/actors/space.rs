@@ -102,8 +102,8 @@ impl<'a> Space<'a> {
 
     /// Whether a condition can tell a node that is down from one that is silent.
     pub fn sees_crashes(&self) -> bool {
-        let Design { invariants, promises, .. } = self.design;
-        !invariants.is_empty() || !promises.sometimes.is_empty() || self.goal.is_some()
+        let Design { invariants, properties, .. } = self.design;
+        !invariants.is_empty() || !properties.sometimes.is_empty() || self.goal.is_some()
     }
 
     /// The state of each node of a world, and the messages that can still be received.
@@ -273,7 +273,7 @@ impl<'a> Space<'a> {
             return (Look::Broken, Marks::default());
         }
         let has_logs = self.sites.reactions.has_logs;
-        let has_others = has_logs || !self.prunes.is_empty() || !self.design.promises.is_empty();
+        let has_others = has_logs || !self.prunes.is_empty() || !self.design.properties.is_empty();
         if !self.sees_crashes() && !has_others {
             return (Look::Open, Marks::default());
         }

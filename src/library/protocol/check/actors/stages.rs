@@ -11,7 +11,7 @@ use super::result::{Bounds, Coverage, ModelCheck, ProgressBounds, SearchEnd};
 use super::rising::{Next, Rising};
 use super::space::{Limits, Space};
 use crate::actor::{Condition, Design, Goal};
-use crate::check::gaps::EVERY_PROMISE;
+use crate::check::gaps::EVERY_PROPERTY;
 use crate::cluster::{FaultKind, Seen};
 use crate::guarantees::{Consistency, Successes};
 use crate::replay::{Action, Replay, Shrinker, Step, World};
@@ -140,10 +140,10 @@ impl Stages {
         seen.due = progress.as_ref().map_or(u32::MAX, |it| it.met.due);
         let mut gaps = design.gaps(seen, &successes);
         if searches.iter().all(|it| it.transitions == 0) {
-            gaps.empty.push((EVERY_PROMISE, "no step changed the state of the system".to_owned()));
+            gaps.empty.push((EVERY_PROPERTY, "no step changed the state of the system".to_owned()));
         }
         if waits_in_vain && seen.set != 0 {
-            gaps.empty.insert(0, (EVERY_PROMISE, BUSY.to_owned()));
+            gaps.empty.insert(0, (EVERY_PROPERTY, BUSY.to_owned()));
         }
         let is_bounded = self.bounds.is_some()
             || self.depth < usize::MAX
@@ -159,7 +159,7 @@ impl Stages {
             remarks: vec![],
             is_coarse: self.is_coarse,
             has_clients: design.object.has_clients(),
-            promises: evidence.judgement(&gaps),
+            properties: evidence.judgement(&gaps),
             progress: evidence.reach().zip(reached).map(|(reach, (allowance, _, pruned))| {
                 ProgressBounds {
                     allowance,
@@ -370,11 +370,11 @@ impl Stages {
     /// The shortened run of these steps, which the search has found.
     fn replay(&self, steps: &[Step], end: SearchEnd) -> Result<Replay, String> {
         let whole = World::after(&self.design, steps, false);
-        let promise = whole.breach.as_ref().map(|(promise, _)| *promise);
+        let property = whole.breach.as_ref().map(|(property, _)| *property);
         let is_found = |world: &World| match (&self.goal, &world.breach) {
-            (_, Some((broken, _))) => Some(*broken) == promise,
+            (_, Some((broken, _))) => Some(*broken) == property,
             (Some(goal), None) => {
-                let is_wanted = promise.is_none() && end == SearchEnd::Goal;
+                let is_wanted = property.is_none() && end == SearchEnd::Goal;
                 is_wanted && (goal.is_reached)(&world.states(), &world.ledger)
             }
             (None, None) => false,

@@ -109,7 +109,7 @@ impl<'s, 'a> Stalls<'s, 'a> {
             0,
             0,
         ]);
-        let due = world.obligations.raised & !space.design.promises.at_rest();
+        let due = world.obligations.raised & !space.design.properties.at_rest();
         Self {
             space,
             allowance,
@@ -191,7 +191,7 @@ impl<'s, 'a> Stalls<'s, 'a> {
         let (sites, waits) = (sites.to_vec(), rest.owed != 0 || rest.calls != 0);
         let (is_due, rests) = (self.is_tolerated(&sites), self.space.sites.rest(&sites));
         if is_due && rests {
-            self.met.due |= design.promises.at_rest();
+            self.met.due |= design.properties.at_rest();
         }
         if is_due && rests && waits {
             return Ok(Some(Ending::Rest));
@@ -205,8 +205,8 @@ impl<'s, 'a> Stalls<'s, 'a> {
         if look == Look::Broken && self.reports_invariants {
             return Err(SearchEnd::Broken);
         }
-        let can_come_due = design.promises.all.len() as u32
-            > design.promises.at_start().count_ones()
+        let can_come_due = design.properties.all.len() as u32
+            > design.properties.at_start().count_ones()
             || design.object.has_clients();
         let is_open = if rest.is_probed() { rest.calls != 0 } else { waits || can_come_due };
         let (mut moves, mut edges) = (vec![], vec![]);
@@ -220,7 +220,7 @@ impl<'s, 'a> Stalls<'s, 'a> {
             }
             self.space.trouble().map_or(Ok(()), Err)?;
             let matters =
-                is_due && (waits || design.must_answer() || design.promises.for_good() != 0);
+                is_due && (waits || design.must_answer() || design.properties.for_good() != 0);
             for choice in moves {
                 edges.extend(self.follow(&sites, rest, choice).filter(|_| matters));
             }
@@ -329,7 +329,7 @@ impl<'s, 'a> Stalls<'s, 'a> {
             self.space.end_crashes(&mut next);
         }
         let marks = self.space.look(&next, rest.history, 0).1;
-        self.met.due |= marks.raised & !self.space.design.promises.at_rest();
+        self.met.due |= marks.raised & !self.space.design.properties.at_rest();
         next.extend(Rest { owed: marks.owed(rest.owed), ..rest }.words());
         let (to, _) = self.visited.reaches(&next, it.reaction);
         is_fair.then_some(Edge { to, step: it.reaction, is_random })

@@ -41,7 +41,7 @@ fn supersede(mut world: World, node: usize) -> Option<Vec<Step>> {
         let mut world = World::after(design, &world.steps, false);
         call(&mut world, node, second);
         let requests = vec![request(&world, node, read.clone())];
-        Starved { design, promise: KEPT, loses: false, requests }.shortest(&world.steps, 0, &|| ())
+        Starved { design, property: KEPT, loses: false, requests }.shortest(&world.steps, 0, &|| ())
     })
 }
 

@@ -2,7 +2,7 @@
 
 use super::cycles::{Debt, Edge, Edges, Graph, fair_loops};
 use super::tree::{STATES, Tree};
-use crate::guarantees::{Premise, Promises, never_applied};
+use crate::guarantees::{LivenessProperties, Premise, never_applied};
 use pillars_core::numbering::{Numbering, hash_of};
 use std::collections::BTreeMap;
 
@@ -42,7 +42,7 @@ pub enum When {
 pub struct Demands {
     /// The guarantees that single states and steps decide.
     pub checks: Vec<(String, When, usize)>,
-    pub progress: Promises<String, usize>,
+    pub progress: LivenessProperties<String, usize>,
 }
 
 #[derive(Default)]
@@ -96,13 +96,13 @@ pub fn explore(space: &mut dyn StateSpace, demands: &Demands) -> Searched {
     };
     let found = search.visit_all().err().map(|breach| (breach, vec![]));
     let (states, is_finished) = (search.states.len().min(STATES), search.states.len() <= STATES);
-    let Some(((promise, state), cycle)) = found.or_else(|| search.stall()) else {
+    let Some(((property, state), cycle)) = found.or_else(|| search.stall()) else {
         let idle = search.idle().filter(|_| is_finished);
         return Searched { states, is_finished, idle, ..Searched::default() };
     };
     search.tree.last.0 = state;
     let (repeats, is_deadlock, run) = (cycle.len(), search.is_deadlock, search.run(&cycle));
-    let broken = Some(promise.to_owned());
+    let broken = Some(property.to_owned());
     Searched { states, is_finished, broken, run, repeats, is_deadlock, idle: None }
 }
 
@@ -189,13 +189,13 @@ impl<'a> Search<'a> {
 
     /// A promise that a fair loop breaks, the loop's first state, and its edges.
     fn stall(&self) -> Option<(Breach<'a>, Vec<Edge>)> {
-        self.demands.progress.all.iter().enumerate().find_map(|(at, promise)| {
+        self.demands.progress.all.iter().enumerate().find_map(|(at, property)| {
             let debt = Debt {
                 is_owed: Box::new(|state| self.states[state as usize].1 >> at & 1 == 1),
-                is_for_good: matches!(promise.premise, Premise::Always),
+                is_for_good: matches!(property.premise, Premise::Always),
             };
             let found = fair_loops(self, &debt, false).next()?;
-            Some(((promise.name.as_str(), found.first), found.edges))
+            Some(((property.name.as_str(), found.first), found.edges))
         })
     }
 

@@ -54,7 +54,7 @@ pub(crate) struct NodeStep {
 }
 
 #[derive(Debug)]
-pub(crate) struct Saboteur<'a> {
+pub(crate) struct SwarmAdversary<'a> {
     target: Target,
     swarm: &'a Swarm,
     /// The time at which the faults end.
@@ -96,7 +96,7 @@ pub(crate) struct Saboteur<'a> {
     pub orders: Vec<Order>,
 }
 
-impl<'a> Saboteur<'a> {
+impl<'a> SwarmAdversary<'a> {
     pub fn new(target: Target, swarm: &'a Swarm, run: u64) -> Self {
         let mut random = Rng::new(target.seed, run, "saboteur");
         let exposed: Vec<usize> =

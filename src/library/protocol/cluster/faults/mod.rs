@@ -7,7 +7,7 @@ mod reactive;
 mod scenes;
 mod swarm;
 
-pub(crate) use adversary::{NodeStep, Order, Saboteur};
+pub(crate) use adversary::{NodeStep, Order, SwarmAdversary};
 pub(crate) use archive::Envelope;
 pub(crate) use pace::{Pace, Timers};
 pub(crate) use reactive::{Adversary, Wish};

@@ -2,7 +2,7 @@
 
 use super::Machine;
 use super::event::Event;
-use crate::cluster::faults::{Envelope, Fault, Order, Pace, Saboteur, Wish};
+use crate::cluster::faults::{Envelope, Fault, Order, Pace, SwarmAdversary, Wish};
 use crate::cluster::recording::Cause;
 use crate::cluster::script::{Happens, Script};
 
@@ -156,15 +156,16 @@ impl<'a> Machine<'a> {
     pub(crate) fn routes(&mut self, from: usize, to: usize, message: u32, kind: u64) -> u32 {
         let (now, origin) = (self.units(), self.script.as_ref().and_then(|it| it.latest()));
         let envelope = Envelope { from, to, message, kind, origin: origin.unwrap_or_default() };
-        let Some(saboteur) = &mut self.saboteur else { return 0 };
-        let (copies, later) = saboteur.route(envelope, now);
+        let Some(swarm_adversary) = &mut self.swarm_adversary else { return 0 };
+        let (copies, later) = swarm_adversary.route(envelope, now);
         (0..copies).for_each(|_| self.delivers(envelope));
         copies + later
     }
 
     fn delivers(&mut self, Envelope { from, to, message, origin, .. }: Envelope) {
         let Pace { unit, network, .. } = self.scenario.pace;
-        let lag = self.saboteur.as_mut().map_or(0.0, |saboteur| saboteur.lag());
+        let lag =
+            self.swarm_adversary.as_mut().map_or(0.0, |swarm_adversary| swarm_adversary.lag());
         let delay = network * self.latency.next() + unit * lag;
         self.transmits(from, to, message, delay);
         if let Some(script) = &mut self.script {
@@ -174,11 +175,11 @@ impl<'a> Machine<'a> {
 
     /// Lets the adversary react at the present time, if there is one, and carries out its orders.
     #[inline]
-    pub fn sabotages(&mut self, react: impl FnOnce(&mut Saboteur<'a>, f64)) {
+    pub fn inject_faults(&mut self, react: impl FnOnce(&mut SwarmAdversary<'a>, f64)) {
         let (now, unit) = (self.now(), self.scenario.pace.unit);
-        let Some(saboteur) = &mut self.saboteur else { return };
-        react(saboteur, now / unit);
-        for order in std::mem::take(&mut saboteur.orders) {
+        let Some(swarm_adversary) = &mut self.swarm_adversary else { return };
+        react(swarm_adversary, now / unit);
+        for order in std::mem::take(&mut swarm_adversary.orders) {
             match order {
                 Order::Deliver(envelope) => self.delivers(envelope),
                 Order::Crash { node, after, lasts } => {

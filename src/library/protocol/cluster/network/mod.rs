@@ -10,7 +10,7 @@ mod serving;
 pub(crate) use event::Event;
 pub(crate) use messages::{Messages, variant_of};
 
-use super::faults::{Adversary, Fault, Saboteur};
+use super::faults::{Adversary, Fault, SwarmAdversary};
 use super::nodes::Nodes;
 use super::scenario::Scenario;
 use super::script::{Draws, Happens, Script, What};
@@ -57,7 +57,7 @@ pub(crate) struct Machine<'a> {
     luck: Rng,
     disk: DrawnLatency<'a>,
     pub adversary: Option<Box<Adversary>>,
-    pub saboteur: Option<Box<Saboteur<'a>>>,
+    pub swarm_adversary: Option<Box<SwarmAdversary<'a>>>,
     /// The faults that the adversary has injected, each with whether it is still active.
     pub made: Vec<(Fault, bool)>,
     pub delivered: u64,
@@ -105,10 +105,10 @@ impl<'a> Machine<'a> {
             luck: Rng::new(seed, run, "network"),
             disk: DrawnLatency::new(&scenario.disk, Rng::new(seed, run, "disk")),
             adversary,
-            saboteur: scenario
+            swarm_adversary: scenario
                 .swarm
                 .as_ref()
-                .map(|it| Box::new(Saboteur::new(scenario.target(), it, run))),
+                .map(|it| Box::new(SwarmAdversary::new(scenario.target(), it, run))),
             made: vec![],
             delivered: 0,
             sent: 0,
@@ -149,7 +149,8 @@ impl<'a> Machine<'a> {
     /// Begins a sync of so many records on a node's disk. Its completion is a timer named [`SYNC`].
     pub fn sync(&mut self, node: usize, records: usize) {
         if self.holds(Happens::Rings { node, name: SYNC }, node).is_none() {
-            let slowness = self.saboteur.as_ref().map_or(1.0, |saboteur| saboteur.disk());
+            let slowness =
+                self.swarm_adversary.as_ref().map_or(1.0, |swarm_adversary| swarm_adversary.disk());
             let time = self.disk.next() + self.scenario.record_time * records as f64;
             let delay = slowness * self.scenario.pace.network * time * self.slowness(node);
             let life = self.nodes[node].life;
@@ -173,7 +174,7 @@ impl<'a> Machine<'a> {
         if let Some(adversary) = &mut self.adversary {
             adversary.sends(from, to);
         }
-        if self.saboteur.is_some() {
+        if self.swarm_adversary.is_some() {
             return self.routes(from, to, message, kind());
         }
         let is_reliable = self.scenario.patience.is_some() && self.has_reached(self.scenario.until);
@@ -345,7 +346,7 @@ impl<'a> Machine<'a> {
                     let (from, to) = (from as usize, to as usize);
                     // A message is also lost if its link was cut while the message was in flight.
                     let is_cut = self.cut[from * self.nodes.len() + to] > 0
-                        || self.saboteur.as_ref().is_some_and(|it| it.drops(from, to));
+                        || self.swarm_adversary.as_ref().is_some_and(|it| it.drops(from, to));
                     if is_cut || self.nodes[to].down > 0 {
                         return Some(Happens::Lost { message });
                     }
@@ -452,7 +453,7 @@ impl<'a> Machine<'a> {
                     self.nodes[node as usize].down = 0;
                     return Some(Happens::Restarts { node: node as usize, lost_disk: false });
                 }
-                Event::Wakes => self.sabotages(Saboteur::on_wake),
+                Event::Wakes => self.inject_faults(SwarmAdversary::on_wake),
                 Event::Settles => return Some(Happens::Settles),
             }
         }

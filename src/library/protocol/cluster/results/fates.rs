@@ -119,7 +119,7 @@ fn simulated(mut traffic: Traffic, asked: &[Asked], course: &Course) -> Traffic 
             .faults
             .iter()
             .map(|it| (it.during().clone(), it.name().to_owned()))
-            .chain(course.demand.tempo.periods(course.until))
+            .chain(course.demand.rates.periods(course.until))
             .collect(),
         occupancy: course.occupancy.clone(),
         services: course.supply.all().flat_map(Latency::parts).map(|it| it.1.clone()).collect(),

@@ -29,7 +29,7 @@ impl Run<'_> {
         let (Some(visitors), now) = (&mut self.visitors, self.machine.calendar.present()) else {
             return;
         };
-        let delay = self.scenario.demand.tempo.delay(now.time.exact(), visitors.coming.next());
+        let delay = self.scenario.demand.rates.delay(now.time.exact(), visitors.coming.next());
         if horizon(now.after(delay).exact()) < self.scenario.until {
             self.machine.visit_after(delay);
         }

@@ -110,7 +110,7 @@ impl Run<'_> {
 
     pub(super) fn ask_after_thinking(&mut self, client: usize) {
         let think = self.scenario.think * self.thinking.exponential();
-        let delay = self.scenario.demand.tempo.delay(self.machine.now(), think);
+        let delay = self.scenario.demand.rates.delay(self.machine.now(), think);
         // The delay is infinite if the load stays at 0.
         if delay.is_finite() {
             self.machine.ask_after(delay, client);

@@ -30,7 +30,7 @@ impl Run<'_> {
             present: machine.inboxes.iter().map(|inbox| inbox.present()).collect(),
             messages: std::mem::replace(&mut self.carried, vec![0; nodes * nodes]),
             cut: (0..nodes * nodes).filter(|link| machine.cut[*link] > 0).collect(),
-            load: self.scenario.demand.tempo.at(time),
+            load: self.scenario.demand.rates.at(time),
             servers: None,
         });
     }

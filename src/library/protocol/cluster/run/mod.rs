@@ -190,7 +190,7 @@ pub(crate) fn carry_out(plan: Plan, nodes: &mut dyn Nodes) -> Ended {
     run.machine.recorder = recorder;
     run.machine.script = schedule.map(|schedule| Box::new(schedule.script()));
     if matches!(run.machine.script.as_deref(), Some(Script::Follows(_))) {
-        run.machine.saboteur = None;
+        run.machine.swarm_adversary = None;
     }
     let _watch = Watch::begin();
     run.whole();
@@ -358,8 +358,8 @@ impl Run<'_> {
             return self.breaks(node, property, what);
         }
         self.has_done(node);
-        if let Some(saboteur) = &mut self.machine.saboteur {
-            saboteur.input = input;
+        if let Some(swarm_adversary) = &mut self.machine.swarm_adversary {
+            swarm_adversary.input = input;
         }
         self.check_volume();
         self.sends(node);
@@ -380,7 +380,7 @@ impl Run<'_> {
             self.audits(node);
         }
         let node_step = NodeStep { node, has_answered, begins_sync };
-        self.machine.sabotages(|saboteur, now| saboteur.on_step(node_step, now));
+        self.machine.inject_faults(|swarm_adversary, now| swarm_adversary.on_step(node_step, now));
     }
 
     /// Traces a step, checks the safety properties, and enforces the limit on steps.
@@ -501,14 +501,14 @@ impl Run<'_> {
     pub(super) fn audits(&mut self, node: usize) {
         let (Some(auditor), now) = (&mut self.auditor, self.machine.now()) else { return };
         if auditor.steps(node, self.turn.is_syncing, self.nodes, now)
-            && let Some(saboteur) = &mut self.machine.saboteur
+            && let Some(swarm_adversary) = &mut self.machine.swarm_adversary
         {
-            if saboteur.plans_stale_election()
-                && auditor.of_role(saboteur.role).stale_node().is_some()
+            if swarm_adversary.plans_stale_election()
+                && auditor.of_role(swarm_adversary.role).stale_node().is_some()
             {
                 auditor.catch_up(self.nodes, now);
             }
-            saboteur.on_log_change(auditor.of_role(saboteur.role), node, now);
+            swarm_adversary.on_log_change(auditor.of_role(swarm_adversary.role), node, now);
         }
         self.notes_violation();
     }

@@ -4,14 +4,14 @@ use pillars_core::arrivals::Arrivals;
 use pillars_core::backoff::Backoff;
 use pillars_core::latency::Latency;
 use pillars_core::popularity::Popularity;
+use pillars_core::rate_schedule::RateSchedule;
 use pillars_core::shedding::SheddingPolicy;
-use pillars_core::tempo::Tempo;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Demand {
     pub arrivals: Option<Arrivals>,
-    pub tempo: Tempo,
+    pub rates: RateSchedule,
     pub retries: Option<Backoff>,
     /// The retries that each new request adds to the budget.
     pub retry_budget: Option<f64>,

@@ -228,7 +228,7 @@ impl Scenario {
             arrivals,
             has_service: self.supply.takes_time(),
             has_faults: !self.faults.is_empty() || !self.jumps.is_empty(),
-            changes_load: self.demand.tempo.last_change().is_some(),
+            changes_load: self.demand.rates.last_change().is_some(),
         }
     }
 
@@ -313,7 +313,7 @@ impl Scenario {
         let (ours, theirs) = (&self.demand, &other.demand);
         let alike = [
             ("`arrivals`", ours.arrivals.is_some() && ours.arrivals == theirs.arrivals),
-            ("`load_from`", ours.tempo == theirs.tempo),
+            ("`load_from`", ours.rates == theirs.rates),
             ("number of nodes", self.nodes == other.nodes),
             ("`clients`", self.clients == other.clients),
             ("`reads`", self.reads == other.reads),

@@ -573,7 +573,7 @@ impl Scenario {
     pub fn load_from(mut self, time: f64, factor: f64) -> Self {
         const PLACE: &str = "Scenario::load_from";
         let factor = not_negative(PLACE, "factor", factor);
-        self.demand.tempo.set(not_negative(PLACE, "time", time), factor);
+        self.demand.rates.set(not_negative(PLACE, "time", time), factor);
         self
     }
 

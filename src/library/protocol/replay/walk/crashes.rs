@@ -83,7 +83,7 @@ impl Walks<'_> {
         let (design, disturbed) = (self.design, world.steps.len());
         let mut ending = world.settle(SETTLING, |_| false);
         if ending == Ending::Rest && world.breach.is_none() {
-            seen.due |= design.promises.at_rest();
+            seen.due |= design.properties.at_rest();
         }
         let unpaid = |world: &World, ending| match ending {
             Ending::Rest => world.unpaid(ending, world.number),
@@ -103,8 +103,8 @@ impl Walks<'_> {
         }
         // A node may refuse a call that another would serve.
         let is_answered = probe.is_some() && world.calls.iter().all(|it| it.answer.is_some());
-        let (_, (promise, _)) = unpaid(world, ending).filter(|_| !is_answered)?;
-        let starved = Starved { design, promise, loses: false, requests: Vec::from_iter(probe) };
+        let (_, (property, _)) = unpaid(world, ending).filter(|_| !is_answered)?;
+        let starved = Starved { design, property, loses: false, requests: Vec::from_iter(probe) };
         let whole = [&world.steps[..], &[Step::new(0, Action::End(ending))]].concat();
         let steps = starved.shortest(&world.steps[..disturbed], 0, &|| ()).unwrap_or(whole);
         Some(Replay::of(design, &steps)).filter(|run| run.broken().is_some())

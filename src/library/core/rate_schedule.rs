@@ -6,9 +6,9 @@ use std::ops::Range;
 /// The factor by which a clock runs fast, from each of some times on. It is 1 before the first. Arrivals
 /// that follow this clock keep their pattern, and a change moves none that came before it.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Tempo(Vec<(f64, f64)>);
+pub struct RateSchedule(Vec<(f64, f64)>);
 
-impl Tempo {
+impl RateSchedule {
     /// Sets a factor from this time to the next change. A factor of 0 stops the clock.
     pub fn set(&mut self, from: f64, factor: f64) {
         self.0.insert(self.changes_until(from), (from, factor));
