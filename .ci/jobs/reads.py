@@ -33,7 +33,7 @@ READS: dict[str, Reads] = {
     "differential": (*KERNEL_TESTS, "docs/reference.md"),
     "labs": (*OUTPUTS, "project", *CHECKS),
     "library": (*OUTPUTS, "tests/library/*", "tests/models/*"),
-    "models": (*MODEL_TESTS, "notebooks/08d-*"),
+    "models": (*MODEL_TESTS, "library", "notebooks/08d-*"),
     "notebooks": (*OUTPUTS, "project", "grading", "chapters", *CHECKS, "tests/notebooks/*"),
     "pillars_engine": (*OUTPUTS, "tests/platforms/*", "notebooks/05-*", *SHARED),
     "platforms": (*OUTPUTS, "tests/platforms/*", "tests/clients/kernel/*", "notebooks/0[156]-*", *SHARED),

@@ -1,5 +1,6 @@
 //! How often an interval misses the exact value without a warning. calibration.md has the table.
 
+use pillars::experiment::Measures as _;
 use pillars_models::data;
 use pillars_models::state::quorum::{Node, QuorumSystem};
 use pillars_models::stores::{Dynamo, LastWriterWins};

@@ -1,6 +1,7 @@
 //! Each cause of doubt, beside a twin that has none.
 
 use super::calibration::Echo;
+use pillars::experiment::Measures as _;
 use pillars_models::stores::{Abd, Dynamo};
 use pillars_models::tools::actor::System;
 use pillars_models::tools::cluster::Scenario;

@@ -2,15 +2,16 @@
 
 use crate::said::each_says;
 use crate::seeds::{first_failure, system_for, wrong};
+use pillars::experiment::Measures as _;
 use pillars_models::data;
+use pillars_models::stores::pbft::{ByzantineFault, Pbft};
 use pillars_models::tools::actor::{Actor, Context, System};
 use pillars_models::tools::cluster::{Request, Scenario};
 use pillars_models::tools::consistency::{RegisterCall, RegisterReply, RegisterSpec};
 use pillars_models::tools::fuzz::Nemesis;
-use pillars_models::tools::model_check::{ModelChecker, Network};
 use pillars_models::tools::sim::Distribution;
 use pillars_models::truth::agreement::BenOr;
-use pillars_models::truth::byzantine::{ByzantineFault, OralMessages, Pbft};
+use pillars_models::truth::byzantine::OralMessages;
 use pillars_models::truth::paxos::{MultiPaxos, Paxos};
 use pillars_models::truth::raft::{Raft, RaftSpec};
 

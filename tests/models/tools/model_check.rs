@@ -8,6 +8,12 @@ use pillars_models::truth::commit::PaxosCommitSpec;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt::Debug;
 
+/// The length of the counterexample to this condition.
+fn broken<S, A>(found: &Explored<S, A>, name: &str) -> usize {
+    assert_eq!(found.verdict, Verdict::Broken(name.to_owned()), "{found}");
+    found.counterexample().map_or(0, |path| path.len())
+}
+
 /// States, steps, depth.
 fn counts<S, A>(found: &Explored<S, A>) -> [usize; 3] {
     [found.states, found.transitions, found.depth]

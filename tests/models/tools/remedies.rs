@@ -6,7 +6,7 @@ use crate::precision::Precision as _;
 use crate::said::said;
 use pillars_core::arrivals::Arrivals;
 use pillars_core::backoff::Backoff;
-use pillars_core::sim::{Distribution, Estimate, Trials};
+use pillars_core::sim::{Distribution, Estimate};
 use pillars_core::traffic::{Attempt, Fate, Traffic};
 use pillars_models::control::{Seen, SheddingPolicy};
 use pillars_models::data;

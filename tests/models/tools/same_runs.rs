@@ -2,11 +2,11 @@
 
 use super::journal::journal;
 use pillars_core::{arrivals::Arrivals, backoff::Backoff, latency::Latency};
-use pillars_models::control::{Overload, SheddingPolicy};
+use pillars_models::control::SheddingPolicy;
 use pillars_models::stores::{Abd, Dynamo};
 use pillars_models::tools::actor::System;
 use pillars_models::tools::cluster::{Outcome, Scenario, Workload};
-use pillars_models::tools::sim::{Distribution, Trials};
+use pillars_models::tools::sim::Distribution;
 use pillars_models::truth::raft::Raft;
 
 /// The hash FNV-1a.
@@ -46,10 +46,8 @@ fn runs_keep_their_digests() {
         .request_service(Distribution::exponential(0.5))
         .disk(Distribution::erlang(2, 3.0))
         .crash(0, 400.0..450.0);
-    let shed = |policy| {
-        let found = Overload::new(1.5, 1.0, 10.0).simulate(&policy, Trials::new(2, 2000));
-        digest(&format!("{:.6} {:.6}", found.goodput.mean, found.dropped.mean))
-    };
+    let overloaded = syncing.clone().arrivals(Arrivals::poisson(3.0));
+    let shed = |policy| of_run(&journal().outcome(&overloaded.clone().shedding(policy), 5));
 
     let digests = [
         of_run(&System::of(3, Raft::new).outcome(&faulty, 0)),

@@ -88,34 +88,6 @@ fn the_network_takes_a_mixture() {
 }
 
 #[test]
-fn the_earlier_forms_of_calls_still_compile() {
-    let (plain, time) = (Scenario::nodes(2), Distribution::exponential(0.5));
-    let setters: [fn(Scenario, Distribution) -> Scenario; 4] =
-        [Scenario::latency, Scenario::service, Scenario::request_service, Scenario::disk];
-    let _: fn(Scenario, &[usize], Distribution) -> Scenario = Scenario::service_at;
-    let by_pointers = setters.iter().fold(plain.clone(), |it, set| set(it, time.clone()));
-
-    let inferred = |time| plain.clone().latency(time);
-    let direct = inferred(time.clone()).service(time.clone()).request_service(time.clone());
-    let direct = [time].into_iter().fold(direct, Scenario::disk);
-    assert_eq!(format!("{by_pointers:?}"), format!("{direct:?}"));
-
-    let fast = Exponential::with_rate(2.0);
-    let converted = plain.clone().latency(fast.into()).service(fast.into());
-    let generic = with_time(plain.clone(), fast);
-    fn with_time(scenario: Scenario, time: impl Into<Distribution> + Copy) -> Scenario {
-        scenario.latency(time.into()).service(time.into())
-    }
-    assert_eq!(format!("{converted:?}"), format!("{generic:?}"));
-
-    fn is_plain(
-        _: &(impl Clone + Send + Sync + std::panic::UnwindSafe + std::panic::RefUnwindSafe),
-    ) {
-    }
-    is_plain(&direct);
-}
-
-#[test]
 fn a_setting_without_effect_is_named() {
     let (base, zipf) = (|| Scenario::nodes(1), || Popularity::zipf(10, 1.0));
     let warnings = |run: &dyn Fn()| {

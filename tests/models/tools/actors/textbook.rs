@@ -1,6 +1,7 @@
 //! ABD, Paxos and two-phase commit: each text passes, and each mistake is found by the fuzzer and by the model checker.
 
 use super::protocols::*;
+use pillars::experiment::Measures as _;
 use pillars_models::stores::Abd;
 use pillars_models::tools::actor::{Replay, Service, System};
 use pillars_models::tools::cluster::Scenario;

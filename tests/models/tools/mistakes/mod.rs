@@ -1,8 +1,8 @@
 //! Raft and Paxos as actors, with mistakes from public accounts. They measure what the fuzzer finds.
 
 mod adversary;
+mod campaigns;
 mod catalogue;
-mod check_replica;
 mod log;
 mod message;
 mod paxos;

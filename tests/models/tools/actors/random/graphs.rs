@@ -1,6 +1,6 @@
 //! The search for fair loops against one that tries every set of states.
 
-use pillars_models::tools::model_check::promises::{Premise, Promise};
+use pillars_models::tools::model_check::liveness::{LivenessProperty, Premise};
 use pillars_models::tools::model_check::rule_search::*;
 use pillars_models::tools::sim::Rng;
 use std::collections::BTreeSet;
@@ -47,7 +47,11 @@ impl Graph {
 
     fn searched(&mut self, premise: Premise<usize>) -> Searched {
         let mut demands = Demands::default();
-        demands.progress.all.push(Promise { name: String::new(), premise, outcome: OUTCOME });
+        demands.progress.all.push(LivenessProperty {
+            name: String::new(),
+            premise,
+            outcome: OUTCOME,
+        });
         explore(self, &demands)
     }
 
@@ -149,26 +153,4 @@ fn an_outcome_holds_for_good_exactly_if_no_fair_run_keeps_missing_it() {
         passes += usize::from(!can_miss);
     }
     assert!((300..2_700).contains(&passes), "{passes}");
-}
-
-#[test]
-fn the_earlier_interface_gives_the_indices_of_promises() {
-    use pillars_models::tools::model_check::state_space as earlier;
-
-    struct Counter;
-    impl earlier::StateSpace for Counter {
-        fn steps(&mut self, state: u32, steps: &mut Vec<earlier::Transition<u32>>) {
-            let state = 2.min(state + 1);
-            steps.push(earlier::Transition { step: ("a", "counts"), is_fault: false, state });
-        }
-
-        fn holds(&self, condition: usize, state: u32) -> bool {
-            condition == state as usize
-        }
-    }
-    let promise = |when, condition| earlier::Promise { name: String::new(), when, condition };
-    let with = |second| earlier::explore(&mut Counter, &[promise(earlier::When::AtEnd, 2), second]);
-    let stuck = with(promise(earlier::When::After(Some(1)), 0));
-    assert_eq!((stuck.broken, stuck.run), (Some(1), vec![("a", "counts"); 2]));
-    assert_eq!(with(promise(earlier::When::Sometimes, 3)).idle, Some(1));
 }

@@ -8,11 +8,11 @@ use pillars_models::tools::cluster::{LogEntry, Request};
 use pillars_models::tools::consistency::{
     CounterCall, CounterReply, CounterSpec, RegisterCall, RegisterReply, RegisterSpec,
 };
-use pillars_models::tools::fuzz::{Consistency, FaultKind, Liveness, ReplicaCheck, Trial};
+use pillars_models::tools::fuzz::{Consistency, FaultKind, FuzzReport, Liveness, Trial};
 use pillars_models::truth::paxos::Paxos;
 use std::collections::{BTreeMap, BTreeSet};
 
-fn violated(found: &ReplicaCheck) -> Vec<&str> {
+fn violated(found: &FuzzReport) -> Vec<&str> {
     found.mistakes.iter().map(|it| it.property.as_str()).collect()
 }
 
