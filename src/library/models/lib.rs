@@ -62,6 +62,9 @@ pub mod tools {
     //! | [`columns`], [`number`] | results in columns, and numbers as text |
     //! | [`interrupt`], [`progress`] | interrupting a long computation, and reporting its progress |
 
+    // A store that a reader has copied into a cell checks its arguments with these.
+    #[doc(hidden)]
+    pub use pillars_core::checks;
     pub use pillars_core::{columns, doubt, interrupt, number, process, progress, sim, theory};
     pub use pillars_protocol::tools::{
         actor, cluster, consistency, fuzz, isolation, model_check, verdict,
@@ -70,6 +73,9 @@ pub mod tools {
     pub mod data {
         //! The binary encoding of nodes, messages and records.
 
+        // A store that a reader has copied into a cell implements `Data` with this macro.
+        #[doc(hidden)]
+        pub use pillars_protocol::encoded;
         pub use pillars_protocol::encoding::Data;
     }
 }

@@ -1,7 +1,6 @@
 //! The cost of a decision if nothing fails.
 
 use pillars_core::checks::positive;
-use statrs::distribution::{Binomial, Discrete as _};
 
 /// Returns the number of messages that a proposer needs until it knows the decision in
 /// single-decree Paxos, if it has no competitors and no message is lost: 4 (n - 1).
@@ -54,10 +53,15 @@ pub fn quorum_round_trip(latency: f64, others: usize, needed: usize) -> f64 {
 /// The probability that fewer than `needed` of `others` nodes have answered by this time.
 fn waits(time: f64, others: usize, needed: usize) -> f64 {
     let late = (1.0 + time) * (-time).exp();
-    match Binomial::new(1.0 - late, others as u64) {
-        Ok(answered) => (0..needed as u64).map(|count| answered.pmf(count)).sum(),
-        Err(error) => unreachable!("{others} others, of whom {late} are late: {error}"),
+    // Each term of the binomial distribution follows from the one before. They are kept as logarithms, because with many
+    // nodes the first ones are too small for a float.
+    let odds = (1.0 - late) / late;
+    let (mut sum, mut log_term) = (0.0, others as f64 * late.ln());
+    for answered in 0..needed {
+        sum += log_term.exp();
+        log_term += (odds * (others - answered) as f64 / (answered + 1) as f64).ln();
     }
+    sum
 }
 
 #[cfg(test)]
