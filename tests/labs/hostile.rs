@@ -66,6 +66,18 @@ fn a_failure_replays_and_an_invariant_counts_except_in_grading() {
 }
 
 #[test]
+fn stable_storage_is_no_substitute_for_the_disk() {
+    let file = workplace("stable").join("key_value.rs");
+    let stable = "fn has_stable_storage(&self) -> bool { true }\n    fn on_start(";
+    let text = std::fs::read_to_string(&file).unwrap();
+    std::fs::write(&file, text.replace("cx.sync();", "").replace("fn on_start(", stable)).unwrap();
+    let ran = pillars().arg("judge").arg(&file).output().unwrap();
+    let said = shown(&ran);
+    assert_eq!(ran.status.code(), Some(1), "{said}");
+    assert!(said.contains("remove `has_stable_storage`"), "{said}");
+}
+
+#[test]
 fn a_half_finished_solution_gets_part_of_the_points_and_a_next_step() {
     let file = workplace("half").join("key_value.rs");
     std::fs::write(&file, std::fs::read_to_string(&file).unwrap().replace("cx.sync();", ""))

@@ -10,6 +10,7 @@ mod seeds;
 mod availability;
 mod broken;
 mod byzantine;
+mod disk;
 mod dynamo;
 mod paxos;
 mod raft;

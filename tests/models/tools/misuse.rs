@@ -83,7 +83,8 @@ fn a_protocol_that_never_answers_is_surveyed_to_the_end() {
     assert_eq!(survey.availability(&[0, 1, 2]).mean, 0.0);
     assert!(survey.latency(&[0], 0.5).mean.is_infinite());
     assert_eq!((survey.linearizable().mean, survey.safe().mean), (1.0, 1.0));
-    assert!(first_failure(|seed| Nemesis::new(3).run(seed), silent(), 0..50).is_none());
+    let failure = first_failure(|seed| Nemesis::new(3).run(seed), silent(), 0..50);
+    assert_eq!(failure.map(|it| (it.seed, it.what)), None);
     let run = System::of(3, silent()).outcome(&Scenario::nodes(3), 0);
     assert_eq!(wrong(&run), None);
 }

@@ -3,7 +3,7 @@
 use super::journal::journal;
 use crate::precision::Precision as _;
 use pillars_core::doubt::{Cause, with_doubts};
-use pillars_core::sim::{Distribution, Estimate, Exponential, Rng};
+use pillars_core::sim::{Distribution, Estimate, Rng};
 use pillars_core::{arrivals::Arrivals, latency::Latency};
 use pillars_models::control::SheddingPolicy;
 use pillars_models::state::placement::Popularity;

@@ -70,7 +70,8 @@ pub(crate) struct Design {
 
 impl Design {
     pub fn node(&self, node: usize) -> Node {
-        Node::new(node, self.roles.clone(), self.makes[self.roles.of(node)].clone())
+        let make = self.makes[self.roles.of(node)].clone();
+        Node::new(node, self.roles.clone(), make, self.policy.needs_disks)
     }
 
     pub fn nodes(&self) -> Vec<Node> {

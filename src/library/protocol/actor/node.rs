@@ -35,6 +35,8 @@ pub struct Node {
     number: usize,
     roles: Arc<Roles>,
     make: Make,
+    /// Whether it may not restart from stable storage.
+    needs_disk: bool,
     pub(crate) program: Box<dyn Program>,
     pub(crate) is_up: bool,
     /// Whether the memory is that from before a crash.
@@ -64,12 +66,13 @@ impl Clone for Node {
 }
 
 impl Node {
-    pub(crate) fn new(number: usize, roles: Arc<Roles>, make: Make) -> Self {
+    pub(crate) fn new(number: usize, roles: Arc<Roles>, make: Make, needs_disk: bool) -> Self {
         Self {
             number,
             roles,
             program: make(number),
             make,
+            needs_disk,
             is_up: false,
             has_run: false,
             disk: Disk::default(),
@@ -141,6 +144,10 @@ impl Node {
             return Cause::Start;
         }
         if self.program.has_stable_storage() {
+            assert!(
+                !self.needs_disk,
+                "in the labs a crash erases a node's memory; remove `has_stable_storage`, and use `write` and `sync`"
+            );
             return Cause::Restart;
         }
         self.program = (self.make)(self.number);
@@ -232,7 +239,7 @@ impl Node {
 
     /// Replaces the node by one that has never run.
     pub(crate) fn lose_disk(&mut self) {
-        *self = Self::new(self.number, self.roles.clone(), self.make.clone());
+        *self = Self::new(self.number, self.roles.clone(), self.make.clone(), self.needs_disk);
     }
 
     /// Appends bytes that are equal only for nodes that behave alike, if timers may fire at any time.

@@ -9,6 +9,8 @@ pub(crate) struct Policy {
     pub spared: Vec<usize>,
     /// Whether calls must be answered after any faults, because only runs in which they can be are made.
     pub always_answers: bool,
+    /// Whether stable storage is forbidden, because the use of the disk is a part of the task.
+    pub needs_disks: bool,
 }
 
 impl Policy {

@@ -219,7 +219,15 @@ impl<O: Object> Typed<O> {
             spared: of(&[CLIENT, VIEW_SERVICE]).into_iter().flatten().collect(),
         };
         let (client_nodes, spared) = (clients, layout.spared.clone());
-        (system.judged_by(Policy { client_nodes, spared, always_answers: true }), layout)
+        (
+            system.judged_by(Policy {
+                client_nodes,
+                spared,
+                always_answers: true,
+                needs_disks: true,
+            }),
+            layout,
+        )
     }
 
     /// The system of the last trial, which has the lab's usual size.
