@@ -5,12 +5,15 @@ use crate::library::{Library, Name, Role};
 use pillars_parse::has_word;
 
 /// How a path begins in the library's crates, and in a cell. The first row that fits counts.
-const PATHS: [(&str, &str); 14] = [
+const PATHS: [(&str, &str); 17] = [
+    ("pillars_charts::", "pillars::chart::"),
+    ("pillars_data::", "pillars::table::"),
     ("pillars_core::latency::", "pillars::state::staleness::"),
     ("pillars_core::", "pillars::tools::"),
     ("pillars_history::", "pillars::tools::"),
     ("pillars_protocol::judge::", "pillars::labs::"),
     ("pillars_protocol::encoding::", "pillars::tools::data::"),
+    ("pillars_protocol::encoded", "pillars::tools::data::encoded"),
     ("pillars_protocol::", "pillars::"),
     ("pillars_stores::", "pillars::stores::"),
     ("pillars_work::", "pillars::work::"),
@@ -46,7 +49,12 @@ pub fn for_cells(docs: &str, library: &Library) -> String {
             shown.push((*line).to_owned());
         }
     }
-    PATHS.iter().fold(shown.join("\n"), |text, (own, in_cells)| text.replace(own, in_cells))
+    with_paths_of_cells(&shown.join("\n"))
+}
+
+/// Replaces the paths of the library's crates by those that a cell uses.
+pub fn with_paths_of_cells(text: &str) -> String {
+    PATHS.iter().fold(text.to_owned(), |text, (own, in_cells)| text.replace(own, in_cells))
 }
 
 /// Whether an import gives the example something that the prelude lacks.

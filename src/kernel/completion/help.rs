@@ -76,9 +76,14 @@ pub fn of_items(library: &Library, ids: &[Id], others: &[Id], detail: Detail) ->
             page.text(&format!("There are {} more.", ids.len() - MOST));
         }
     }
-    let others = others.iter().filter(|id| !ids.contains(id));
+    let others = others.iter().filter(|id| !ids.contains(id) && !shows_cell(first, detail));
     page.list("Other items with this name", others.map(|id| row(item(id))));
     Some(page.media())
+}
+
+/// Whether the help is a cell to be pasted. Such a page has nothing else on it, so that a reader can copy all of it.
+fn shows_cell(item: &Item, detail: Detail) -> bool {
+    detail == Detail::Source && !item.cell.is_empty()
 }
 
 fn row(item: &Item) -> (&str, String) {
@@ -94,6 +99,9 @@ pub fn summary(item: &Item) -> String {
 /// Appends the import that a cell needs, the definition, its documentation, and what is inside it.
 pub fn describe(page: &mut Page, library: &Library, id: Id, detail: Detail) {
     let item = library.item(id);
+    if shows_cell(item, detail) {
+        return page.code(&item.cell);
+    }
     let mut code = String::new();
     if !item.import.is_empty() {
         code += &format!("use {};\n\n", item.import);

@@ -10,6 +10,12 @@ const EXACT: usize = 0;
 /// Lists the items whose name or documentation contains all words of `query`, the best match first. If a single word
 /// is the name of only one item, that item is described.
 pub fn search(library: &Library, query: &str, detail: Detail) -> Option<Media> {
+    // A reader's copy shadows a store, but the original must still be easy to look up.
+    let store = library.named(query).into_iter().find(|id| !library.item(*id).cell.is_empty());
+    if let Some(store) = store {
+        return help::of_items(library, &[store], &[], detail);
+    }
+
     let query = query.to_lowercase();
     let words = query.split(|c: char| c.is_whitespace() || c == ':').filter(|it| !it.is_empty());
     let words: Vec<&str> = words.collect();

@@ -1,12 +1,10 @@
-"""Completion and inspection by types, over Jupyter's client."""
+"""Completion and inspection by types, and the sources of the stores, over Jupyter's client."""
 
 import re
 import time
 
 import pytest
 from one_kernel import OneKernel
-
-pytestmark = pytest.mark.run
 
 DEFINITIONS = [
     "#[derive(Clone)]\nstruct Shop { queue: Queue }\nimpl Shop { fn opens(&self) -> f64 { 9.0 } }",
@@ -30,12 +28,16 @@ CASES = [
     ("fn twice(s: &Shop) -> f64 { s.op¦ }", {"opens"}, set()),
     ("Queue::mm1¦", {"mm1"}, {"opens"}),
     ("shop.nothing_of_that_kind¦", set(), {"opens"}),
-    # Paths into the library, and earlier names, which are understood but not offered.
+    # Paths into the library, and hidden names, which are understood but not offered.
     ("pillars::tools::¦", {"fuzz", "model_check"}, {"deadline", "Queue"}),
     ("pillars::tools::actor::Context::¦", {"send"}, {"simulate"}),
-    ("Protoc¦", set(), {"Protocol"}),
-    ("Strea¦", set(), {"Stream"}),
-    ("Stream::¦", {"new"}, set()),
+    ("FuzzRep¦", set(), {"FuzzReport"}),
+    ("pillars::tools::ch¦", set(), {"checks"}),
+    ("pillars::tools::checks::¦", {"positive"}, set()),
+    ("pillars::stores::¦", {"Abd", "raft"}, {"abd"}),
+    ("Diagram::¦", {"ring", "merkle"}, {"line"}),
+    ('Chart::new("").li¦', {"line"}, set()),
+    ('Timeline::new("", "ms").la¦', {"lane"}, set()),
     # The standard library.
     ("loads.¦", {"push", "len", "iter", "sort_by"}, {"sum", "surge", "simulate"}),
     ("loads.iter().su¦", {"sum"}, {"surge", "survey", "survivor"}),
@@ -73,15 +75,46 @@ SOUGHT = [
     ("jackson", "Jackson"),
     ("hedge", "edge"),
     ("HashMap", "quadratic"),
-    ("Replica", "fn restart("),
-    ("Replica::restart", "fn restart("),
-    ("Protocol", "use pillars::tools::model_check::Protocol;"),
+    ("Actor", "fn on_restart("),
+    ("Actor::on_restart", "fn on_restart("),
+    ("Decides", "use pillars::stores::paxos::Decides;"),
+    ("Panels", "pub struct Panels"),
     ("model check", "pillars::tools::model_check"),
     ("Breaker", "CircuitBreakerConfig"),
     ("qqqq", "there is no description"),
 ]
 
+# Each store, with the function that makes one of its nodes.
+STORES = {
+    "Abd": "Abd::new",
+    "Dynamo": "|_| Dynamo::new(3, 2, 2)",
+    "LastWriterWins": "LastWriterWins::new",
+    "MultiPaxos": "MultiPaxos::new",
+    "MultiValueRegister": "MultiValueRegister::new",
+    "OrSet": "OrSet::new",
+    "Paxos": "Paxos::new",
+    "Pbft": "Pbft::new",
+    "PnCounter": "PnCounter::new",
+    "Raft": "Raft::new",
+}
 
+# Prints the type of a node, and on the next line what happened in a run with faults.
+RUN = """{{
+    let make: fn(usize) -> _ = {make};
+    let faults = Scenario::nodes(4).loss(0.05).crash(0, 200.0..500.0).partition(&[&[0, 1], &[2, 3]], 600.0..800.0);
+    let run = System::of(4, make).outcome(&faults, 7);
+    assert!(run.history.operations().iter().any(|it| it.reply().is_some()));
+    println!("{{}}\\n{{:?}}", std::any::type_name_of_val(&make(0)), (run.messages, run.steps, &run.history));
+}}"""
+
+# A line of a store, and a reader's version of it that accepts quorums that need not overlap.
+CHANGES = {
+    "Abd": ("unwrap_or((cx.majority(), cx.majority()))", "unwrap_or((1, 1))"),
+    "Raft": ("agree(self.votes, self.settings.broken.quorum_short)", "agree(self.votes, 1)"),
+}
+
+
+@pytest.mark.run
 class Completion(OneKernel):
     @classmethod
     def setUpClass(cls):
@@ -128,3 +161,50 @@ class Completion(OneKernel):
         self.assertIn("sqrt", self.ask(self.client.complete, "loads[0].sq¦")[0]["matches"])
         self.manager.interrupt_kernel()
         self.assertEqual(self.reply(running)["ename"], "Interrupted")
+
+
+class CopiedStores(OneKernel):
+    def printed(self, code):
+        messages = self.run_cell(code)
+        # A store must compile without a warning.
+        problems = [it["content"] for it in messages if it["content"].get("name") != "stdout"]
+        self.assertEqual(problems, [])
+        return "".join(it["content"]["text"] for it in messages)
+
+    def source(self, name):
+        asked = self.client.execute(f"??{name}")
+        while (reply := self.client.get_shell_msg(timeout=60))["parent_header"]["msg_id"] != asked:
+            pass
+        (page,) = reply["content"]["payload"]
+        source = page["data"]["text/plain"]
+        self.assertEqual(page["data"]["text/markdown"], f"```rust\n{source}\n```")
+        return source
+
+    def outcome(self, name):
+        """Whether the name means the library's store, and a run of that store."""
+        type_name, run = self.printed(RUN.format(make=STORES[name])).splitlines()
+        return type_name.startswith("pillars_stores::"), run
+
+    def copy_and_compare(self, names):
+        # Some stores share a module, so all originals run before the first copy shadows any of them.
+        originals = {name: self.outcome(name) for name in names}
+        for name, (is_original, run) in originals.items():
+            with self.subTest(name):
+                self.assertTrue(is_original)
+                source = self.source(name)
+                self.printed(source)
+                self.assertEqual(self.outcome(name), (False, run))
+                self.assertEqual(self.source(name), source, "the original can still be looked up")
+                if name in CHANGES:
+                    line, changed = CHANGES[name]
+                    self.assertEqual(source.count(line), 1)
+                    self.printed(source.replace(line, changed))
+                    self.assertNotEqual(self.outcome(name)[1], run)
+
+    @pytest.mark.run
+    def test_a_copy_runs_as_the_original_does_until_a_line_is_changed(self):
+        self.copy_and_compare(CHANGES)
+
+    @pytest.mark.other
+    def test_the_copies_of_the_other_stores_run_as_their_originals_do(self):
+        self.copy_and_compare([name for name in STORES if name not in CHANGES])

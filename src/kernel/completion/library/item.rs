@@ -84,6 +84,8 @@ pub struct Item {
     pub title: String,
     /// The path that a cell must import to use the item, or nothing if the prelude suffices.
     pub import: String,
+    /// For a store, a cell that defines a copy of it. It is empty for all other items.
+    pub cell: String,
     /// Whether a path without hidden names leads to the item.
     pub is_listed: bool,
     /// The exports of a module, or the members of a type or a trait.
@@ -109,8 +111,10 @@ impl Item {
         let role = (self.role as usize).to_string();
         let owner = self.owner.map_or(String::new(), |owner| owner.to_string());
         let listed = self.is_listed.to_string();
-        let (path, title, import) = (&self.path, &self.title, &self.import);
-        for field in [name, &role, &owner, &listed, path, title, import, signature, docs, text] {
+        let Self { path, title, import, cell, .. } = self;
+        let fields =
+            [name, &role, &owner, &listed, path, title, import, cell, signature, docs, text];
+        for field in fields {
             out.push_str(field);
             out.push(FIELD);
         }
@@ -124,7 +128,7 @@ impl Item {
         let mut fields = record.split(FIELD);
         let mut next = || fields.next().map(str::to_owned);
         let (name, role, owner, listed) = (next()?, next()?, next()?, next()?);
-        let (path, title, import) = (next()?, next()?, next()?);
+        let (path, title, import, cell) = (next()?, next()?, next()?, next()?);
         let (signature, docs, text, names) = (next()?, next()?, next()?, next()?);
         let (role, _, kind) = *Role::ALL.get(role.parse::<usize>().ok()?)?;
         let names = names.split_terminator(' ').map(|text| {
@@ -135,7 +139,7 @@ impl Item {
         let names = names.collect::<Option<_>>()?;
         let entry = Entry { name, kind, of: None, signature, docs, text };
         let (owner, is_listed) = (owner.parse().ok(), listed == "true");
-        Some(Self { entry, role, owner, path, title, import, is_listed, names })
+        Some(Self { entry, role, owner, path, title, import, cell, is_listed, names })
     }
 }
 

@@ -100,13 +100,12 @@ fn give(items: &mut Vec<Item>, mut blocks: Vec<(Id, Gives, Option<Id>)>) {
                 other.map_or(vec![], |id| items[id].names.clone())
             }
         };
-        // A method shadows those of the same name that come later, and so does a field.
+        // A method shadows those of the same name that come later, and so does a field. A hidden one does not hide a
+        // listed one, such as a trait's method that forwards to it.
         let is_field = |name: &Name| items[name.item].role == Role::Field;
         let is_new = |new: &Name| {
-            !items[of]
-                .names
-                .iter()
-                .any(|old| old.name == new.name && is_field(old) == is_field(new))
+            let mut old = items[of].names.iter().filter(|old| !old.is_hidden || new.is_hidden);
+            !old.any(|old| old.name == new.name && is_field(old) == is_field(new))
         };
         let new: Vec<Name> = given.into_iter().filter(is_new).collect();
         items[of].names.extend(new);

@@ -27,7 +27,8 @@ fn rules(call: &ast::MacroCall, items: &[ast::Item]) -> Option<String> {
 /// Reads a list of types, for each of which the rules have lines `impl Trait for $type`.
 fn traits_for_each(rules: &str, types: &str) -> Vec<(Vec<String>, Gives)> {
     let path = |text: &str| words(text.split('<').next().unwrap_or_default());
-    let traits = rules.lines().filter_map(|line| line.trim().strip_prefix("impl "));
+    let traits =
+        rules.lines().filter_map(|line| line.trim().trim_start_matches("$(").strip_prefix("impl "));
     let traits = traits.filter_map(|line| Some(path(line.split_once(" for $")?.0)));
     let for_each = |name: Vec<String>| {
         types.split(',').map(move |each| (path(each), Gives::Trait(name.clone())))

@@ -10,6 +10,7 @@
 //! | `resolve` | finds what a path means in a module |
 //! | `link` | gives modules their exports, and types their methods |
 //! | `publish` | chooses the path under which help shows each item |
+//! | `stores` | writes the source of each store as a cell |
 //! | `item` | an item, and its form as text |
 
 mod definitions;
@@ -18,6 +19,7 @@ mod link;
 mod macros;
 mod publish;
 mod resolve;
+mod stores;
 mod tree;
 mod workspace;
 
@@ -48,8 +50,10 @@ impl Library {
     /// Reads the sources of the workspace at `root`.
     pub fn read(root: &Path) -> Self {
         let tree = tree::read(&workspace::crates(root));
+        let stores = stores::read(&tree);
         let mut items = link::link(tree);
         publish::publish(&mut items);
+        stores::give_cells(&mut items, stores);
         Self::from_text(item::encode(&items)).unwrap_or_default()
     }
 

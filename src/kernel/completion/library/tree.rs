@@ -39,6 +39,8 @@ pub enum Meaning {
 #[derive(Default)]
 pub struct Module {
     pub parent: Option<Id>,
+    /// The path is empty for an inline module.
+    pub file: PathBuf,
     /// Whether it or a module around it is `#[doc(hidden)]`.
     pub is_hidden: bool,
     pub declared: BTreeMap<String, Vec<(Access, Meaning)>>,
@@ -110,6 +112,7 @@ impl Tree {
     fn read_file(&mut self, module: Id, file: &Path, folder: PathBuf) {
         let text = std::fs::read_to_string(file).unwrap_or_default();
         let source = SourceFile::parse(&text, Edition::Edition2024).tree();
+        self.modules.entry(module).or_default().file = file.to_owned();
         let docs = &mut self.items[module].entry.docs;
         *docs = format!("{docs}\n{}", documentation(source.syntax())).trim().to_owned();
         let base = file.parent().unwrap_or(file).to_owned();
@@ -131,7 +134,8 @@ impl Tree {
         }
     }
 
-    /// What a hidden module declares by name is hidden too.
+    /// The imports and submodules of a hidden module are hidden too. Its definitions are not, because rustdoc shows
+    /// them where another module exports them.
     fn access(&self, module: Id, item: &impl HasVisibility, attributes: &Attributes) -> Access {
         let most = if self.modules[&module].is_hidden { Access::Hidden } else { Access::Public };
         attributes.access(item).min(most)
@@ -197,7 +201,7 @@ impl Tree {
         let Some((name, seen)) = name.zip(ast::AnyHasVisibility::cast(node.clone())) else {
             return;
         };
-        let (name, access) = (name.text().to_string(), self.access(module, &seen, attributes));
+        let (name, access) = (name.text().to_string(), attributes.access(&seen));
         let public = (access >= Access::Hidden).then(|| definitions::member(node, role)).flatten();
         let id = public.map(|definition| definition.add_to(&mut self.items, None));
         if let ast::Item::TypeAlias(alias) = item

@@ -97,12 +97,22 @@ fn is_exported(folder: &Path, module: &str, name: &str) -> bool {
         let uses = text.split(&start).skip(1);
         uses.filter_map(|rest| rest.split(';').next()).any(|names| has_word(names, name))
     };
+    // Most of the crate for charts is public only so that the library can draw with it.
+    if module.starts_with("pillars_charts") {
+        return exports(&read(folder.join("../pillars/chart/mod.rs")), "pillars_charts");
+    }
     let modules: Vec<&str> = module.split("::").skip(1).collect();
     let is_passed_on = (0..modules.len()).all(|depth| {
         let parent = modules[..depth].iter().fold(folder.to_owned(), |path, it| path.join(it));
         let files = [parent.join("lib.rs"), parent.join("mod.rs"), parent.with_extension("rs")];
-        let text = files.map(read).concat().replace("#[doc(hidden)]\npub ", "");
-        text.contains(&format!("pub mod {};", modules[depth])) || exports(&text, modules[depth])
+        // The crate for protocols has its public paths in this file.
+        let tools = read(parent.join("tools.rs")).replace("    ", "").replace("crate::", "");
+        let text = (files.map(read).concat() + &tools).replace("#[doc(hidden)]\npub ", "");
+        text.contains(&format!("pub mod {};", modules[depth]))
+            || exports(&text, modules[depth])
+            || modules.get(depth + 1).is_some_and(|inner| {
+                text.contains(&format!("pub use {}::{inner};", modules[depth]))
+            })
     });
     is_passed_on
         || exports(&read(folder.join("prelude.rs")), &format!("crate::{}", modules.join("::")))
@@ -248,4 +258,24 @@ fn whatever_is_offered_has_the_name_of_its_definition() {
             );
         }
     }
+}
+
+#[test]
+fn every_example_imports_by_paths_that_a_cell_has() {
+    let (library, mut wrong) = (real().library(), vec![]);
+    for (_, item) in library.listed() {
+        let docs = crate::examples::for_cells(&item.entry.docs, library);
+        let paths = crate::imports::of_code(&docs).into_iter().map(|it| it.path);
+        let is_wrong = |path: &Vec<String>| path[0] == "pillars" && library.at(path).is_empty();
+        // The index does not look into the crates that the library re-exports.
+        let is_foreign = |path: &Vec<String>| {
+            let mut items = (1..path.len()).flat_map(|end| library.at(&path[..end]));
+            items.any(|id| library.item(id).role == Role::Foreign)
+        };
+        let paths = paths.filter(|it| is_wrong(it) && !is_foreign(it)).map(|it| it.join("::"));
+        let is_inner = |word: &String| word != "pillars" && library.has_crate(word);
+        let found = paths.chain(words(&docs).into_iter().filter(is_inner));
+        wrong.extend(found.map(|path| format!("{}: {path}", item.path)));
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
 }

@@ -3,6 +3,7 @@
 mod every_item;
 mod real_library;
 mod resolution;
+mod stores;
 
 use super::*;
 
@@ -24,11 +25,13 @@ fn real() -> &'static RustAssistant {
         let variables = [
             ("my_queue", "pillars::work::Queue"),
             ("my_queues", "pillars::prelude::Network"),
-            ("my_network", "pillars::tools::model_check::Network<P>"),
-            ("my_defined", "pillars_tools::model_check::network::Network<P>"),
+            ("my_verdict", "pillars::prelude::Verdict"),
+            ("my_finding", "pillars::tools::model_check::Finding<S, A>"),
+            ("my_defined", "pillars_protocol::check::models::explored::Finding<S, A>"),
             ("my_results", "pillars::prelude::ScenarioResults<O>"),
             ("my_estimates", "&pillars::work::Estimates"),
-            ("my_out", "&mut pillars::tools::cluster::Outbox<R>"),
+            ("my_context", "&mut pillars::tools::actor::Context<'_, A>"),
+            ("my_chart", "pillars_charts::Chart"),
             ("my_file", "pillars_data::csv::options::CsvFile"),
         ];
         let variables = variables.map(|(name, of)| (name.to_owned(), of.to_owned())).into();

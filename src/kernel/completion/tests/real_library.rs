@@ -5,17 +5,19 @@ use super::*;
 #[test]
 fn help_answers_for_every_kind_of_item() {
     let cases: &[(&str, &[&str])] = &[
-        ("Replica", &["type Message", "Required methods", "fn call(", "fn timer(", "fn restart("]),
-        ("Outbox", &["fn send(", "fn set_timer("]),
+        ("Actor", &["type Message", "Required methods", "fn on_request(", "fn on_restart("]),
+        ("Context", &["fn send(", "fn set_timer("]),
         ("CircuitState", &["Variants", "HalfOpen"]),
-        ("Replica::restart", &["// Replica::restart\nfn restart(", "after a crash"]),
-        ("?Replica::restart", &["self.start(out)"]),
-        ("Raft::restart", &["// Replica::restart"]),
-        ("Protocol", &["use pillars::tools::model_check::Protocol;", "fn receive("]),
-        ("Protocol::Node", &["use pillars::tools::model_check::Protocol;", "type Node"]),
-        ("ReplicaCheck", &["pub struct ReplicaCheck"]),
-        ("fuzz", &["pub fn fuzz", "pillars::tools::fuzz"]),
-        ("fuzz::Finding", &["use pillars::tools::fuzz::Finding;"]),
+        ("Actor::on_restart", &["// Actor::on_restart\nfn on_restart(", "after a crash"]),
+        ("?Actor::on_restart", &["self.on_start(cx)"]),
+        ("Raft::on_restart", &["// Actor::on_restart"]),
+        ("Decides", &["use pillars::stores::paxos::Decides;", "fn decided("]),
+        ("Decides::decided", &["use pillars::stores::paxos::Decides;", "fn decided("]),
+        ("Model::State", &["// Model::State", "type State"]),
+        ("FuzzReport", &["use pillars::tools::fuzz::FuzzReport;", "pub struct FuzzReport"]),
+        ("replicate", &["pub fn replicate", "pub mod replicate"]),
+        ("fuzz", &["use pillars::tools::fuzz;", "pub mod fuzz"]),
+        ("fuzz::Tried", &["use pillars::tools::fuzz::Tried;"]),
         (
             "model check",
             &[
@@ -25,14 +27,15 @@ fn help_answers_for_every_kind_of_item() {
                 "ModelChecker",
             ],
         ),
-        ("pillars::tools::model_check", &["pub mod model_check", "Traits:", "Protocol"]),
-        ("tools::fuzz", &["pub mod fuzz", "check_replica", "Nemesis"]),
+        ("pillars::tools::model_check", &["pub mod model_check", "Traits:", "Model"]),
+        ("tools::fuzz", &["pub mod fuzz", "FuzzReport", "Nemesis"]),
         (
             "pillars::truth::time::marzullo",
             &["use pillars::truth::time::marzullo;", "pub fn marzullo"],
         ),
         ("RegisterHistory", &["pub type RegisterHistory", "fn invoke("]),
         ("MARK", &["use pillars::display::MARK;", "pub const MARK"]),
+        ("GOSSIP", &["use pillars::stores::GOSSIP;", "pub const GOSSIP"]),
         ("Trial::ALL", &["pub const ALL"]),
         ("data!", &["macro_rules! data"]),
         ("json!", &["Creates a JSON value"]),
@@ -54,24 +57,33 @@ fn help_answers_for_every_kind_of_item() {
         ("Actor", &["fn on_start(", "fn on_message("]),
         ("Context", &["fn set_timer(", "fn sync("]),
         ("System::play", &["you choose what happens next"]),
-        ("Breaker", &["pub struct CircuitBreakerConfig"]),
-        ("Stream::new", &["// Rng::new"]),
-        ("Outbox::after", &["// Outbox::set_timer"]),
-        ("pillars::sim", &["use pillars::tools::sim;", "Rng"]),
+        ("Chart", &["pub struct Chart", "fn line(", "Rich"]),
+        ("Panels::new", &["// Panels::new"]),
+        ("Diagram", &["pub struct Diagram", "fn ring<"]),
+        ("Square", &["use pillars::chart::Square;"]),
+        ("pillars::chart::Timeline::lane", &["// Timeline::lane"]),
+        // Hidden names, and a second path to a module.
+        ("pillars::tools::data::encoded!", &["macro_rules! encoded"]),
+        ("pillars::tools::checks::positive", &["pub fn positive"]),
+        ("Scenario::slow_links_of", &["// Scenario::slow_links_of"]),
+        ("pillars::truth::raft", &["use pillars::stores::raft;", "Raft"]),
         ("derive", &["#[derive(Clone", "The library also has: Table::derive"]),
         ("qqqq", &["there is no description"]),
     ];
-    for (name, parts) in cases {
+    let wrong = cases.iter().filter_map(|(name, parts)| {
         let text = help(real(), name);
-        assert!(parts.iter().all(|part| text.contains(part)), "{name}: {text}");
-    }
+        let missing = parts.iter().find(|part| !text.contains(**part))?;
+        Some(format!("`?{name}` lacks {missing:?}:\n{text}\n\n"))
+    });
+    let wrong: String = wrong.collect();
+    assert!(wrong.is_empty(), "{wrong}");
 }
 
 #[test]
 fn the_terms_of_an_experiment_lead_to_items_that_exist() {
     for (term, item) in [
         ("throughput", "OverTime::throughput"),
-        ("election", "Elections"),
+        ("election", "OverTime::longest_outage"),
         ("CDF", "Chart::distribution"),
         ("batching", "Scenario::group_commit"),
         ("group commit", "Scenario::group_commit"),
@@ -108,24 +120,36 @@ fn help_has_no_needless_import() {
 fn completion_follows_the_scope_the_path_and_the_type() {
     // The code, what must be offered, and what must not.
     for (code, wanted, unwanted) in [
-        ("", "Queue fuzz HashMap data!", "Protocol ReplicaCheck Breaker hunt tools _"),
-        ("use pillars::tools::model_check::*;\n", "Protocol Queue", "ReplicaCheck"),
-        ("pillars::", "tools work prelude", "sim operations cell runner warm scope ask"),
-        ("pillars::tools::", "fuzz model_check", "deadline"),
-        ("pillars::tools::model_check::", "Protocol Network", "network Search"),
-        ("pillars::sim::", "Rng", "Stream"),
-        ("Sends::", "send", "simulate"),
-        ("Replica::", "restart Message", "send"),
-        ("Breaker::", "custom", "own"),
-        ("Network::", "open", "lossy"),
-        ("model_check::Network::", "lossy", "open"),
+        (
+            "",
+            "Queue replicate Diagram HashMap data!",
+            "Condition FuzzReport Probe marzullo tools _",
+        ),
+        ("use pillars::tools::model_check::*;\n", "Condition Queue", "FuzzReport explored"),
+        (
+            "pillars::",
+            "tools stores chart work prelude",
+            "sim operations cell runner warm scope ask",
+        ),
+        ("pillars::tools::", "fuzz model_check", "deadline checks"),
+        ("pillars::tools::model_check::", "Model Finding", "rule_search Search"),
+        ("pillars::tools::checks::", "positive", "Display"),
+        ("pillars::chart::", "Chart Panels Diagram Timeline Square", "Axis diagram MOST_PANELS"),
+        ("Decides::", "decided", "simulate"),
+        ("Actor::", "on_restart Message", "send"),
+        ("CircuitBreakerConfig::", "custom", "own"),
+        ("Verdict::", "Linearizable", "Holds"),
+        ("model_check::Verdict::", "Holds", "Linearizable"),
         ("my_queue.", "simulate capacity observe", "room mm1"),
-        ("my_queues.", "simulate", "lossy"),
-        ("my_network.", "lossy", "simulate"),
-        ("my_defined.", "lossy", "simulate"),
+        ("my_queues.", "simulate", "demand"),
+        ("my_verdict.", "is_linearizable", "demand"),
+        ("my_finding.", "demand", "is_linearizable"),
+        ("my_defined.", "demand", "is_linearizable"),
         ("my_results.", "counterexample converged throughput during", "simulate"),
         ("my_estimates.", "wait table", "simulate"),
-        ("my_out.", "set_timer", "after outside"),
+        ("my_context.", "set_timer", "io new"),
+        ("my_chart.", "line log_y", "formula with_gaps"),
+        ("Diagram::", "ring merkle", "listed"),
         ("my_file.", "separator", "new"),
         ("f().", "simulate", "sum gap_in_bars"),
     ] {

@@ -7,7 +7,8 @@ const FILES: [(&str, &str); 6] = [
         "lib.rs",
         "pub mod a; pub mod prelude; #[path = \"elsewhere/file.rs\"] pub mod b; mod blocks;
          #[cfg(test)] pub mod tests { pub fn of_tests() {} }
-         #[doc(hidden)] pub mod old { pub use crate::a::{Same as Older, *}; }",
+         #[doc(hidden)] pub mod old { pub use crate::a::{Same as Older, *}; }
+         #[doc(hidden)] pub mod drawing { pub struct Shown; pub struct Unshown; }",
     ),
     (
         "a.rs",
@@ -33,7 +34,7 @@ const FILES: [(&str, &str); 6] = [
          impl Same { pub fn of_b(&self) {} }
          #[doc(hidden)] impl a::Same { pub fn hidden(&self) { self.of_a(); } }",
     ),
-    ("prelude.rs", "pub use crate::a::Same; #[doc(hidden)] pub use crate::old::Older;"),
+    ("prelude.rs", "pub use crate::{a::Same, drawing::Shown}; #[doc(hidden)] pub use crate::old::Older;"),
 ];
 
 fn small() -> RustAssistant {
@@ -57,8 +58,9 @@ fn a_path_offers_exactly_its_public_names() {
         ("use other::Same;\nSame::", ""),
         ("struct Same;\nSame::", ""),
         ("Old", ""),
-        ("Sho", ""),
-        ("use pillars::a::*;\nSho", "Short"),
+        ("Shor", ""),
+        ("Show", "Shown"),
+        ("use pillars::a::*;\nShor", "Short"),
         ("use pillars::a::Long as Longer;\nLon", "Longer"),
     ] {
         assert_eq!(offered(&small, code).join(" "), expected, "{code}");
@@ -79,7 +81,7 @@ fn a_page_has_the_import_the_members_and_the_namesakes() {
     ] {
         assert_eq!(help(&small, name), expected);
     }
-    for name in ["secret", "closed", "hidden", "restricted", "of_tests", "Two", "Olde"] {
+    for name in ["secret", "closed", "hidden", "restricted", "of_tests", "Two", "Olde", "Unshown"] {
         assert!(help(&small, name).starts_with("there is no description"), "{name}");
     }
 }
