@@ -193,6 +193,21 @@ impl Node {
         self.held.extend(later);
     }
 
+    /// Forgets the order of the messages that wait side by side for a sync, and their repetitions. That changes nothing on
+    /// a network that may reorder and repeat messages itself.
+    pub(crate) fn merge_held_messages(&mut self) {
+        let is_send = |effect: &Effect| matches!(effect, Effect::Output(Output::Send(..)));
+        let encoded = |effect: &Effect| {
+            let mut bytes = vec![];
+            effect.encode(&mut bytes);
+            bytes
+        };
+        let mut held = Vec::from(std::mem::take(&mut self.held));
+        held.split_mut(|effect| !is_send(effect)).for_each(|it| it.sort_by_cached_key(encoded));
+        held.dedup_by(|one, other| is_send(one) && encoded(one) == encoded(other));
+        self.held = held.into();
+    }
+
     /// Whether a handler will run when the sync in progress ends.
     pub(crate) fn awaits_sync(&self) -> bool {
         !self.after_sync.is_empty()

@@ -306,6 +306,10 @@ impl<'a> Reactions<'a> {
             node.run(Event::Synced, &mut Surroundings::default(), &mut vec![]);
             reaction.steps.push(Step::new(branches.number, Action::Sync));
         }
+        // Otherwise each repetition of a message during a sync would add an answer, and so a new state.
+        if self.network.keeps {
+            node.merge_held_messages();
+        }
         reaction.local = self.local(node, branches.may_crash);
         branches.found.push(reaction);
     }
