@@ -6,7 +6,9 @@ use pillars_protocol::tools::cluster::Scenario;
 use pillars_protocol::tools::consistency::KeyValueSpec;
 use pillars_stores::raft::Raft;
 
-fn on_disk(nodes: usize, change: fn(Raft) -> Raft) -> System<KeyValueSpec> {
+type Change = fn(Raft) -> Raft;
+
+fn on_disk(nodes: usize, change: Change) -> System<KeyValueSpec> {
     System::of(nodes, move |node| change(Raft::new(node).on_disk()))
 }
 
@@ -23,12 +25,18 @@ fn the_fuzzer_passes_raft_on_the_disk_and_finds_a_deleted_sync() {
 
 #[test]
 fn the_model_checker_passes_raft_on_the_disk_and_finds_a_deleted_sync() {
-    for nodes in [1, 3] {
-        let checked = |change| on_disk(nodes, change).model_check();
-        let [sound, broken] =
-            [checked(|it| it.led_by(0)), checked(|it| it.led_by(0).without_sync())];
-        println!("{sound:?}\n{broken:?}");
-        assert!(sound.counterexample().is_none(), "{sound:?}");
+    let alone =
+        |change| on_disk(1, change).search().requests(2).crashes(1).timeouts(1).safety_only().run();
+    // Three nodes have too many states for a complete search, so this one begins after the first answer.
+    let together = |change| {
+        let first = on_disk(3, change).search().requests(1);
+        let first = first.goal("an answer", |nodes| nodes.answered() == 1).run();
+        first.example().unwrap().search().requests(1).crashes(1).depth(11).safety_only().run()
+    };
+
+    let (sound, broken): (Change, Change) = (|it| it.led_by(0), |it| it.led_by(0).without_sync());
+    for (sound, broken) in [(alone(sound), alone(broken)), (together(sound), together(broken))] {
+        assert!(sound.holds(), "{sound:?}");
         assert!(broken.counterexample().is_some(), "{broken:?}");
     }
 }
