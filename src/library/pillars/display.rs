@@ -211,10 +211,10 @@ pub(crate) fn show_result(bundle: &Bundle) {
         return;
     }
     if !in_a_cell() {
-        print(&bundle);
+        print(bundle);
         return;
     }
-    send(&Message::Result(media(&bundle)));
+    send(&Message::Result(media(bundle)));
 }
 
 /// Sends a message. If the channel is closed, nobody is listening any more, so errors are ignored.

@@ -19,7 +19,7 @@ pub fn below_widget(record: Bundle) -> Bundle {
 /// The record after the reader has played. Its metadata has the record as the cell alone makes it, which is what
 /// `pillars check` compares, and what is published.
 pub fn played(record: Bundle, unplayed: &Bundle) -> Bundle {
-    let unplayed = crate::display::media(&unplayed);
+    let unplayed = crate::display::media(unplayed);
     let unplayed = json!({ "data": unplayed.data, "metadata": unplayed.metadata });
     below_widget(record).with_metadata("pillars_unplayed", unplayed)
 }
