@@ -153,7 +153,7 @@ fn raft(peer: Option<&str>) {
 
 fn minutes(who: &str, what: &str, scenario: &Scenario) -> Speed {
     Speed::of(who, what, |seed| {
-        let outcome = System::of(scenario.setting().nodes, Raft::new).outcome(&scenario, seed);
+        let outcome = System::of(scenario.setting().nodes, Raft::new).outcome(scenario, seed);
         assert!(outcome.broken.is_none());
         let operations = outcome.history.operations().iter();
         (outcome.steps, operations.filter(|it| it.reply().is_some()).count())

@@ -116,7 +116,6 @@ impl TwoPhaseSpec {
     /// Creates two-phase commit with this number of resource managers and a coordinator that never
     /// crashes.
     pub fn new(rms: usize) -> Self {
-        let rms = rms;
         Self { rms, may_crash: false, is_short: false, aborts_in_doubt: false }
     }
 
