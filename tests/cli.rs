@@ -377,7 +377,7 @@ fn lab_uses_the_python_beside_the_program() {
     std::os::unix::fs::symlink(env.join("pillars"), bin.join("pillars")).unwrap();
     let lab = |lacks_jupyterlab: u8, has_ensurepip: &str| {
         let answers = format!(
-            "case \"$2\" in *jupyterlab*) exit {lacks_jupyterlab};; import*) printf '3.12.1\\n/usr\\n{has_ensurepip}\\n';; *) echo python \"$@\" >> \"$LOG\";; esac"
+            "case \"$2 $3\" in *jupyterlab*) exit {lacks_jupyterlab};; import*) printf '3.12.1\\n/usr\\n{has_ensurepip}\\n';; *) echo python \"$@\" >> \"$LOG\";; esac"
         );
         script(&env, "python3", &answers);
         fs::write(&log, "").unwrap();

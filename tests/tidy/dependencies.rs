@@ -65,6 +65,8 @@ fn no_crate_depends_on_one_it_must_not_know() {
     ];
     for (manifest, names) in forbidden {
         let text = std::fs::read_to_string(root().join(manifest)).unwrap();
+        // The tests of the models read their results as cells do. The models themselves must not.
+        let text = text.replace("[dev-dependencies]\npillars-course", "[dev-dependencies]\n#");
         for name in names {
             let named =
                 |line: &str| line.split(['=', '.']).next().is_some_and(|key| key.trim() == name);

@@ -12,21 +12,18 @@ type Graph = BTreeMap<Path, BTreeSet<Path>>;
 const UPDATE: &str = "src/cli/update";
 
 /// The groups of modules that may import each other. No group may be added or grow.
-const CYCLES: [&str; 12] = [
+const CYCLES: [&str; 9] = [
     // A trait, and the algorithm that its provided method runs. The library's own types repeat that method, so that
     // the algorithm is compiled for them with full optimisation.
-    "src/library/models/tools cluster: adapter replica",
-    "src/library/models/tools consistency: linearizable specification",
-    "src/library/models/tools model_check: model search",
-    "src/library/models/tools model_check: network protocol",
+    "src/library/history consistency: linearizable specification",
+    "src/library/protocol check::models: model search",
     // The files of one model, which share its private fields.
     "src/library/models/state quorum: sets tree",
     "src/library/models/state quorum: strategy system",
     "src/library/models/state staleness: exact pbs scan simulate",
-    "src/library/models/truth paxos: duels learning single",
-    "src/library/models/truth paxos: multi tenure",
-    "src/library/models/truth raft: clients properties replica replication settings",
     "src/library/models/work : balance hedge",
+    "src/library/stores paxos: learning single",
+    "src/library/stores raft: clients disk node properties replication settings",
     "src/kernel/engine compiler: cache source",
 ];
 
@@ -117,7 +114,8 @@ fn home(item: &Path, named: &BTreeMap<&Path, Vec<Path>>) -> Path {
 fn named(module: &Path, modules: &BTreeMap<Path, String>) -> Vec<Path> {
     let code = &modules[module];
     let trees = code.split("use ").skip(1).filter_map(|rest| rest.split(';').next());
-    let is_in_path = |c: char| c.is_alphanumeric() || "_:".contains(c);
+    // A macro's `$crate::` is the path by which other crates reach an item, and no import.
+    let is_in_path = |c: char| c.is_alphanumeric() || "_:$".contains(c);
     let inline = code.split(|c| !is_in_path(c)).filter(|word| word.contains("::"));
     let from_root = |text: String| {
         let path = path(text.trim_end_matches(':'));
