@@ -120,6 +120,32 @@ fn nobody_votes_who_hears_from_a_leader() {
 
 /// Each mistake is found within 1,000 seeds by its trap, and the sound protocol, set up in the
 /// same way, is not.
+/// Node 0 leads in terms 1 and 3. The third round of term 1 arrives late, and must not confirm a round of term 3.
+#[test]
+fn the_rejection_of_an_earlier_terms_message_confirms_no_read() {
+    let run = System::of(3, |node| Raft::new(node).confirmed_reads()).replay(
+        "node 0 times out: election
+         node 1 receives from node 0: vote for term 1?
+         node 0 receives from node 1: vote for term 1
+         node 0 times out: heartbeat
+         node 0 times out: heartbeat
+         node 1 times out: election
+         node 0 receives from node 1: vote for term 2?
+         node 0 times out: election
+         node 1 receives from node 0: vote for term 3?
+         node 0 receives from node 1: vote for term 3
+         node 1 receives from node 0: append 1, term 3, after 1
+         node 0 receives from node 1: not at 1, term 3
+         node 1 receives from node 0: append 2, term 3, after 0
+         node 0 receives from node 1: have up to 2
+         node 1 receives from node 0: append 1, term 1, after 0 #3
+         node 0 receives from node 1: not at 0, term 3
+         node 0 gets request 0 from client 0: read k0",
+    );
+    assert_eq!((run.stopped(), run.steps().len()), (None, 17));
+    assert!(!run.operations()[0].contains("nil"), "{:?}", run.operations());
+}
+
 #[test]
 fn every_mistake_is_found_by_its_trap() {
     for trap in FaultSchedule::all() {

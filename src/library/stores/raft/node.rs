@@ -246,12 +246,12 @@ impl Actor for Raft {
             }
             M::Append { term, round, previous_index, previous_term, entries, commit } => {
                 let previous = (previous_index, previous_term);
-                if self.accept_leader(from, term, round, cx) {
+                if self.accept_leader(from, term, cx) {
                     self.handle_append_entries(from, round, previous, &entries, commit, cx);
                 }
             }
             M::InstallSnapshot { term, round, snapshot } => {
-                if self.accept_leader(from, term, round, cx) {
+                if self.accept_leader(from, term, cx) {
                     self.handle_install_snapshot(from, round, snapshot, cx);
                 }
             }

@@ -149,15 +149,10 @@ impl Raft {
 
     /// Handles the common part of a leader's messages. Returns whether the sender is the current
     /// leader.
-    pub(super) fn accept_leader(
-        &mut self,
-        from: usize,
-        term: u64,
-        round: u64,
-        cx: &mut Context<Self>,
-    ) -> bool {
+    pub(super) fn accept_leader(&mut self, from: usize, term: u64, cx: &mut Context<Self>) -> bool {
         if term < self.term {
-            let (previous_index, other_term, index) = (0, None, 1);
+            // The sender may lead again by now, and must not take this for an answer to a round of its new term.
+            let (round, previous_index, other_term, index) = (0, 0, None, 1);
             let term = self.term;
             self.send_when_durable(
                 from,
