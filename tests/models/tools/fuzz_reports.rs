@@ -101,11 +101,9 @@ fn an_endless_loop_and_a_flood_end_each_trial_at_once() {
 fn the_diagram_of_an_unanswered_request_begins_with_that_request() {
     let found = check(3, Habit::FallsSilent);
     let (what, run) = (&found.mistakes[0].what, &found.mistakes[0].run);
-    let asked: f64 =
-        what.split(' ').find_map(|word| word.parse().ok().filter(|it| *it > 3.0)).unwrap();
+    let is_named = |label: &str| what.contains(&format!("“{label}”"));
+    let asked = run.messages.iter().find(|it| is_named(&it.label)).expect(what).sent;
     assert!(run.messages.iter().all(|it| it.sent > asked - 1.0), "{what}");
-    let is_it = |label: &str, sent: f64| label.starts_with("write") && (sent - asked).abs() < 1.0;
-    assert!(run.messages.iter().any(|it| is_it(&it.label, it.sent)), "{what}");
 }
 
 data! {

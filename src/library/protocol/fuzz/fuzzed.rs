@@ -6,7 +6,7 @@ use super::report::{Lack, Mistake, Shown};
 use super::thinned::Thinned;
 use crate::actor::{Design, EVERY_CALL, Menu, Service, Value};
 use crate::check::{Stages, try_superseding};
-use crate::cluster::{Broken, FLOODS, KEPT, RETURNS, Schedule, varied};
+use crate::cluster::{Broken, FLOODS, KEPT, RETURNS, Schedule, Setting, varied};
 use crate::guarantees::Consistency;
 use crate::replay::{Action, Ending, Replay, Starved, Step, Walked, Walks, World};
 use pillars_core::sim::Rng;
@@ -51,6 +51,10 @@ pub struct Fuzzed {
 
 impl Fuzzed {
     pub(crate) fn of<O: Service>(design: &Arc<Design>, seed: u64) -> Self {
+        // In a run, a node's panic would count as a bug of the protocol. The fuzzer fits its network to the timers.
+        let setting = Setting { nodes: design.roles.nodes(), round_trip: 0.0 };
+        design.nodes().iter().for_each(|node| node.program.check(setting));
+
         let (fuzzer, mut simulation) = (design.fuzzer.clone().seed(seed), Thinned::<O>::of(design));
         let mut tested = fuzzer.test(&design.roles.sizes(), &simulation);
         if tested.check.mistakes.is_empty() && simulation.has_missed() {

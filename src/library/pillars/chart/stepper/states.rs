@@ -231,6 +231,11 @@ fn shown_fields(moments: &[&Moment]) -> BTreeMap<usize, Vec<String>> {
         }
         latest.insert(moment.node, (of_type, now));
     }
+    let views = moments.iter().filter_map(|it| it.after.as_ref());
+    let labelled_types = BTreeSet::from_iter(
+        views.filter(|it| !it.label.is_empty()).map(|it| first_word(&it.fields)),
+    );
+
     let chosen = |(node, (of_type, mut values)): (usize, (&str, Vec<Short>))| {
         let changes = |it: &Short| changing.contains(&(of_type, it.path.clone()));
         // The name of a struct, which stands before its fields, says nothing.
@@ -238,6 +243,8 @@ fn shown_fields(moments: &[&Moment]) -> BTreeMap<usize, Vec<String>> {
         let has_fields =
             |it: &Short| paths.iter().any(|path| path.starts_with(&format!("{}.", it.path)));
         values.retain(|it| !it.path.is_empty() && !has_fields(it) || changes(it));
+        // A node that will get a label has nothing to say yet, and its settings are no news.
+        values.retain(|it| !labelled_types.contains(of_type) || changes(it));
         // Two places go to plain values, even if they have not changed yet, and the rest to what changes.
         values.sort_by_key(|it| (it.is_collection, !changes(it)));
         if let Some(rest) = values.get_mut(FACTS - 1..) {
