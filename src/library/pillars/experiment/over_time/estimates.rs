@@ -129,7 +129,9 @@ impl OverTime {
     /// Raises the warnings about the `p`-quantile of the latency, if it is finite.
     fn check_latencies(&self, demand: &[Requests], latency: &Estimate, p: f64) {
         traffic::held_up(&self.runs, demand, latency, p).inspect(Doubt::raise);
-        if self.has_disks() || !self.runs[0].occupancy.is_empty() {
+        // For the periods of faults, the selection has already looked for an overloaded disk.
+        let judges_disks = self.has_disks() && self.periods.is_none();
+        if judges_disks || !self.runs[0].occupancy.is_empty() {
             drift(&self.responses()).inspect(Doubt::raise);
         }
     }
