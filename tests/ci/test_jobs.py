@@ -146,8 +146,11 @@ def test_the_real_table_names_only_what_exists():
 CHANGES = {
     "src/kernel/engine/kinds.rs": (["sessions", "test_outputs 06-cap", "slow release for releases"], ["models"]),
     "src/library/protocol/lib.rs": (["models", "test_outputs 05-quorums"], ["test_chapter_data"]),
-    "src/library/pillars/prelude.rs": (["test_display", "sessions"], ["stores"]),
-    "src/library/pillars/display/motion/loader.js": (["test_run_picture for browser"], ["generated", "stores"]),
+    "src/library/pillars/prelude.rs": (["test_display", "sessions"], ["slow stores for models"]),
+    "src/library/pillars/display/motion/loader.js": (
+        ["test_run_picture for browser"],
+        ["generated", "slow stores for models"],
+    ),
     "src/cli/commands/check.rs": (["test_outputs 01-queueing", "daily"], ["models"]),
     "src/python/pillars_kernel/lectures/deck.py": (
         ["test_decks", "test_outputs 06-cap"],

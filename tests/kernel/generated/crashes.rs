@@ -61,7 +61,7 @@ thread_local! { static TOTAL: Cell<u32> = Cell::new(0); }"#;
 /// What the values in `library.txt` are made with.
 const LIBRARY_HELPERS: &str = "
 use pillars::state::{placement::HotShard, staleness::PbsRun};
-use pillars::truth::{commit::SagaResult, time::KeySurvey};
+use pillars::truth::commit::SagaResult;
 use pillars::work::{Jobs, Latencies};
 fn few() -> Trials { Trials::new(2, 50) }
 fn law() -> Distribution { Distribution::exponential(1.0) }
