@@ -215,6 +215,8 @@ def test_without_python_nothing_passes_unchecked(tmp_path: Path) -> None:
     executed.mkdir()
     # A folder without programs is the whole PATH, so the compiler has to be named.
     rust = subprocess.check_output([os.environ.get("RUSTC", "rustc"), "--print", "sysroot"], text=True).strip()
+    # The usual home may have a Python that Pillars has set up for another test.
+    bare = {"PATH": str(executed), "RUSTC": f"{rust}/bin/rustc", "PILLARS_HOME": str(tmp_path / "home")}
 
     for text, metadata, words, expected in [
         (stored(87), {}, "cannot check the numbers in its text: no Python found", 1),
@@ -224,5 +226,5 @@ def test_without_python_nothing_passes_unchecked(tmp_path: Path) -> None:
         notebook.cells[1].update(source=text, metadata=metadata)
         for copy in (file, executed / file.name):
             nbformat.write(notebook, copy)
-        status, said = pillars("check", "--executed", executed, file, PATH=str(executed), RUSTC=f"{rust}/bin/rustc")
+        status, said = pillars("check", "--executed", executed, file, **bare)
         assert words in said and status == expected
