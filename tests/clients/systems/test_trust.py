@@ -133,6 +133,10 @@ def user(tmp_path_factory: pytest.TempPathFactory) -> User:
     ACTIVE["widgets"](mixed := changed("mixed", "script"))
     write(user.copy / "mixed.ipynb", mixed)
 
+    # A backup without a report belongs to an update that was stopped before it had changed anything, and is removed.
+    for backup in ("1", "2"):
+        (backups / backup / "report.txt").write_text("")
+
     for number, content_of_file in enumerate([*DAMAGED, json.dumps(notebook("\ud800")).encode()]):
         (user.copy / f"damaged-{number}.ipynb").write_bytes(content_of_file)
     (user.home / "jupyter.py").write_text("raise SystemExit('imported from the current folder')")
