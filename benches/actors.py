@@ -103,7 +103,7 @@ println!("{{}}", steps as f64 / start.elapsed().as_secs_f64());"""
 
 SIMULATED = {
     "ABD as an actor in a cell": "(0..4).map(|run| system().outcome(&scenario, run).steps).sum()",
-    "the library's ABD": "(0..4).map(|run| scenario.run(Abd::new, run).steps).sum()",
+    "the library's ABD": "(0..4).map(|run| System::of(3, Abd::new).outcome(&scenario, run).steps).sum()",
 }
 
 

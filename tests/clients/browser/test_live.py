@@ -17,14 +17,14 @@ pytestmark = pytest.mark.browser
 BAIT = "<img src=x onerror=alert(1)>"
 STORES = f"""let busy = Scenario::nodes(5).arrivals(Arrivals::poisson(0.1)).service(Distribution::exponential(0.5));
 let busy = busy.until(20_000.0);
-let raft = |node| Raft::new(node).led_by(0);
-let experiment = LiveView::of_replicas("Raft", raft, &busy)
-    .beside(&LiveView::of_replicas("{BAIT}", LastWriterWins::new, &busy));
+let raft = System::of(5, |node| Raft::new(node).led_by(0));
+let experiment = LiveView::of("Raft", &raft, &busy)
+    .beside(&LiveView::of("{BAIT}", &System::of(5, LastWriterWins::new), &busy));
 experiment.play();"""
 SAME_HISTORY = """
 let written = busy.clone().crash(0, 2000.0..4000.0).partition(&[&[1, 2], &[0, 3, 4]], 6000.0..20_000.0);
-let history = written.load_from(8000.0, 1.1).run(raft, 0).history;
-claim("The history is the same.", session.scenarios()[0].run(raft, 0).history == history);"""
+let history = raft.outcome(&written.load_from(8000.0, 1.1), 0).history;
+claim("The history is the same.", raft.outcome(&session.scenarios()[0], 0).history == history);"""
 QUEUE = 'let experiment = LiveView::of_queue("Shop", &Queue::mm1(1.2, 1.0), 200.0, 1); experiment.play();'
 CHAPTERS = Path(__file__).parents[3] / "notebooks"
 # A comparison with all four charts, a long verdict and three groups.
@@ -43,7 +43,7 @@ impl Actor for Solo {
 let busy = Scenario::nodes(5).arrivals(Arrivals::poisson(0.1)).service(Distribution::exponential(0.5));
 let busy = busy.timeout(60.0).retries(Backoff::constant(10.0, 2)).until(20_000.0);
 LiveView::of("Solo", &System::of(5, |_| Solo { value: None }), &busy)
-    .beside(&LiveView::of_replicas("ABD", Abd::new, &busy))
+    .beside(&LiveView::of("ABD", &System::of(5, Abd::new), &busy))
     .replay("at 2000: crash 0 1\\nat 6000: cut 0 3\\nat 7000: cut 1")
     .play();"""
 # Counts what scripts schedule in half a second, and the frames that the view draws.

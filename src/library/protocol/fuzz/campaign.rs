@@ -350,7 +350,7 @@ impl Search {
 }
 
 impl FuzzReport {
-    /// Whether all properties held in every run, and the runs leave no [`doubt`](ReplicaCheck::doubt).
+    /// Whether all properties held in every run, and the runs leave no doubt.
     pub fn holds(&self) -> bool {
         self.judgement().holds()
     }

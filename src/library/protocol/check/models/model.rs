@@ -11,7 +11,7 @@ use std::hash::Hash;
 /// each state.
 ///
 /// If several steps are possible, the search explores all of them. The documentation of the module
-/// [`model_check`](super) has a complete example.
+/// [`model_check`](crate::tools::model_check) has a complete example.
 ///
 /// ```
 /// # use pillars_protocol::tools::model_check::*;
