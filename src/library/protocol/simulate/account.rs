@@ -1,7 +1,7 @@
 //! What a simulated run of a system owes, and what has happened in it.
 
-use crate::actor::{Design, EVERY_CALL, Event, Node, Output, States, Surroundings};
-use crate::cluster::{Debt, Request, Scenario, Seen, Timers, Watched};
+use crate::actor::{Design, EVERY_CALL, Node, Output, States, Surroundings};
+use crate::cluster::{Debt, Input, Request, Scenario, Seen, Timers, Watched};
 use crate::guarantees::{Obligations, members};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -46,15 +46,15 @@ impl<'a> Account<'a> {
     pub fn steps(
         &mut self,
         (number, node): (usize, &Node),
-        event: Option<Event>,
+        input: Input,
         outputs: &[Output],
         around: &Surroundings,
         time: f64,
     ) {
         self.time = time;
         if self.design.answers_every_call {
-            if let Some(Event::Request(request, _)) = event {
-                self.calls.insert(request, (number, time));
+            if let Input::Request(request) = input {
+                self.calls.insert(Request::numbered(request), (number, time));
             }
             for output in outputs {
                 if let Output::Reply(request, _) | Output::Refuse(request) = output {
@@ -70,7 +70,7 @@ impl<'a> Account<'a> {
             let letters = timer.value.line().chars().filter(|it| it.is_alphabetic()).collect();
             let known =
                 delays.entry((number, timer.site, letters)).or_insert((timer.delays.1, false));
-            known.1 |= matches!(event, Some(Event::Timer(fired)) if fired == *name);
+            known.1 |= matches!(input, Input::Timer(fired) if fired == *name);
         }
     }
 

@@ -52,6 +52,8 @@ struct Simulated<'a> {
     monitor: Monitor,
     account: Account<'a>,
     broken_step: Option<Breach>,
+    /// Whether the latest input ran a handler. A timer that has been cancelled or replaced does not.
+    has_handled: bool,
     started: usize,
     answered: usize,
     /// The steps so far, if they are recorded.
@@ -81,6 +83,7 @@ pub(crate) fn simulate<'a>(
         monitor: design.monitor.clone(),
         account: Account::new(design, plan.scenario),
         broken_step: None,
+        has_handled: false,
         started: 0,
         is_loaded: plan.scenario.can_flood(),
         shows_expiry: !plan.scenario.is_caught || observer.is_some(),
@@ -182,7 +185,9 @@ impl Nodes for Simulated<'_> {
 
     fn step(&mut self, input: Input, turn: &mut Turn) {
         let node = turn.node;
-        if let Some(event) = self.event(input, node, turn.now) {
+        let event = self.event(input, node, turn.now);
+        self.has_handled = event.is_some();
+        if let Some(event) = event {
             let around = &mut self.around;
             (around.now, around.wall) = (turn.now, turn.wall);
             around.expired = if self.shows_expiry { turn.expired } else { 0 };
@@ -192,8 +197,6 @@ impl Nodes for Simulated<'_> {
             }
             let before = self.design.before_step(&self.nodes[node], &event);
             let held = self.nodes[node].held.len();
-            // A message is not copied, so that its handler can have it.
-            let noted = (!matches!(event, Event::Message(..))).then(|| event.clone());
             self.nodes[node].run(event, around, &mut self.outputs);
             self.waiting_syncs[node].add(self.nodes[node].held.range(held..));
             self.nodes[node].release(&mut self.outputs);
@@ -202,7 +205,7 @@ impl Nodes for Simulated<'_> {
             if let Some(observer) = &mut self.observer {
                 observer.after(node, &self.nodes[node], around, &self.outputs);
             }
-            self.account.steps((node, &self.nodes[node]), noted, &self.outputs, around, turn.time);
+            self.account.steps((node, &self.nodes[node]), input, &self.outputs, around, turn.time);
             if let Some(random) = around.random.take() {
                 turn.random = random;
             }
@@ -306,7 +309,8 @@ impl Nodes for Simulated<'_> {
 
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)> {
         let states = States::new(&self.nodes, self.answered);
-        let own = self.monitor.breach(node, &states).or(self.broken_step.take());
+        let own = self.has_handled.then(|| self.monitor.breach(node, &states)).flatten();
+        let own = own.or(self.broken_step.take());
         let has_conditions =
             !self.design.invariants.is_empty() || !self.design.properties.is_empty();
         if own.is_some() || !has_conditions || self.started < self.nodes.len() {

@@ -3,6 +3,8 @@
 use crate::cluster::turn::SYNC;
 use pillars_core::sim::time::Precedence;
 
+// After a tag of one byte, the rest is copied with overlapping moves, which stall the processor at every event.
+#[repr(u64)]
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Event {
     Message {
