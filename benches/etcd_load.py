@@ -1,8 +1,8 @@
 """Whether `Raft::on_disk` predicts the saturation of real etcd: `python3 benches/etcd_load.py`.
 
-Three nodes of etcd run on this machine, and their leader gets writes. The model sees only a low and a moderate load. It
-predicts the throughput of clients that never wait, and the load at which the median latency doubles. Needs Linux, etcd
-on PATH, an otherwise idle machine, and what benches/loaded.py needs.
+Three nodes of etcd run on this machine, and their leader gets writes. The model sees only the median latency at a low
+and at a moderate load, and predicts the throughput of clients that never wait. Needs Linux, etcd on PATH, an otherwise
+idle machine, and what benches/loaded.py needs.
 """
 
 from loaded import kernel, printed
@@ -12,9 +12,8 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
-// The two loads that the model sees, in writes a second, and the number of clients that saturate etcd.
+// The low load, in writes a second, and the number of clients that saturate etcd.
 const LOW: f64 = 100.0;
-const MODERATE: f64 = 1000.0;
 const CLIENTS: usize = 256;
 
 fn put(stream: &mut TcpStream) {
@@ -76,52 +75,12 @@ fn real_saturation(port: u16, seconds: f64) -> f64 {
     writes.iter().sum::<f64>() / seconds
 }
 
-fn metric(node: &Server, name: &str) -> f64 {
-    let metrics = exchange(node.port(), "GET /metrics HTTP/1.0\r\n\r\n", 10_000.0).unwrap();
-    metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' ')).unwrap().parse().unwrap()
-}
-
-// The processor time that the nodes and the clients have used, in ms. They all share this machine.
-fn used(nodes: &[Server]) -> f64 {
-    let stat = std::fs::read_to_string("/proc/self/stat").unwrap();
-    let ticks = stat.rsplit_once(") ").unwrap().1.split(' ').skip(11).take(2).map(|it| it.parse::<f64>().unwrap());
-    let seconds = nodes.iter().map(|node| metric(node, "process_cpu_seconds_total"));
-    10.0 * ticks.sum::<f64>() + 1000.0 * seconds.sum::<f64>()
-}
-
-// The processor time that other programs have used, in ms. They disturb the measurements.
-fn used_by_others(nodes: &[Server]) -> f64 {
-    let stat = std::fs::read_to_string("/proc/stat").unwrap();
-    let ticks = Vec::from_iter(stat.split_whitespace().skip(1).take(7).map(|it| it.parse::<f64>().unwrap()));
-    let idle = ticks[3] + ticks[4];
-    10.0 * (ticks.iter().sum::<f64>() - idle) - used(nodes)
-}
-
-// The median latency at a load, and a write's share of the processor time and of the leader's syncs.
-struct Sample { median: f64, work: f64, syncs: f64 }
-
-fn sample(nodes: &[Server], leader: &Server, per_second: f64, seconds: f64) -> Sample {
-    let counters = || [used(nodes), metric(leader, "etcd_disk_wal_fsync_duration_seconds_count")];
-    let (before, median, after) = (counters(), real_median(leader.port(), per_second, seconds), counters());
-    let [work, syncs] = [0, 1].map(|at| (after[at] - before[at]) / (per_second * seconds));
-    println!("  {per_second} a second: {median:.2} ms, {work:.2} ms of processor time, {:.1} writes a sync", 1.0 / syncs);
-    Sample { median, work, syncs }
-}
-
-// A write has its own cost, and a share of its batch's. Two loads with different batches tell the two costs apart.
-// The cores divide the cost of a write between them, and the rest of the latency at the low load belongs to the batch.
-fn calibrated(low: &Sample, moderate: &Sample) -> Option<Scenario> {
-    let per_batch = (low.work - moderate.work) / (low.syncs - moderate.syncs);
-    let per_write = moderate.work - per_batch * moderate.syncs;
-    if !(per_batch > 0.0 && per_write > 0.0) {
-        return None;
-    }
-    let per_record = per_write / std::thread::available_parallelism().unwrap().get() as f64;
-    println!("  the model: {:.2} ms for a batch, and {per_record:.3} ms for each of its writes", low.median - per_record);
-    Some(Scenario::nodes(3).reads(0.0).timeout(5000.0).until(3000.0)
+// A batch has a cost, and so has each of its writes. A write that is alone in its batch takes the time `alone`.
+fn model(alone: f64, per_write: f64) -> Scenario {
+    Scenario::nodes(3).reads(0.0).timeout(5000.0).until(3000.0)
         .latency(Distribution::deterministic(0.0))
-        .disk(Distribution::deterministic(low.median - per_record))
-        .disk_per_record(per_record))
+        .disk(Distribution::deterministic(alone - per_write))
+        .disk_per_record(per_write)
 }
 
 // Clients call the first role. The timeouts are etcd's defaults, and its limit on a message is never reached.
@@ -131,16 +90,15 @@ fn simulated(scenario: Scenario) -> OverTime {
     etcd.simulate(&scenario, Trials::runs(2)).during(500.0..3000.0)
 }
 
-// The load at which the median latency is twice that at the low load.
-fn doubling(low: f64, step: f64, median: impl Fn(f64) -> f64) -> f64 {
-    let (mut rate, mut before) = (LOW, low);
-    loop {
-        let after = median(rate * step);
-        if after > 2.0 * low {
-            return rate * step.powf((2.0 * low - before) / (after - before));
-        }
-        (rate, before) = (rate * step, after);
+// The cost of a write with which the model has the median latency that was measured at a load, found by bisection.
+fn fitted(alone: f64, per_second: f64, median: f64) -> f64 {
+    let (mut least, mut most) = (0.0, alone.min(1000.0 / per_second));
+    for _ in 0..10 {
+        let cost = (least + most) / 2.0;
+        let loaded = simulated(model(alone, cost).arrivals(Arrivals::poisson(per_second / 1000.0)));
+        if loaded.total().median.unwrap() < median { least = cost } else { most = cost }
     }
+    (least + most) / 2.0
 }
 
 let url = |port: u16| format!("http://127.0.0.1:{port}");
@@ -161,25 +119,21 @@ let leads = |node: &&Server| {
 let leader = nodes.iter().cycle().take(300).find(leads).expect("there is no leader");
 
 for round in 1..=5 {
-    println!("round {round}");
-    let (start, others) = (Instant::now(), used_by_others(&nodes));
-    let (low, moderate) = (sample(&nodes, leader, LOW, 8.0), sample(&nodes, leader, MODERATE, 8.0));
-    let Some(model) = calibrated(&low, &moderate) else {
-        println!("  the two loads do not tell the costs apart; is the machine idle?");
-        continue;
-    };
-    let report = |what: &str, predicted: f64, real: f64| {
-        println!("  {what}: predicted {predicted:.0} writes a second, measured {real:.0}, ratio {:.2}", predicted / real);
-    };
+    // Waiting for earlier batches can almost triple the latency even if a write costs nothing. Only a higher latency
+    // tells the two costs apart, so the moderate load is the first at which the median has tripled.
+    let port = leader.port();
+    let alone = real_median(port, LOW, 8.0);
+    let mut loads = (1..).map(|step| LOW * 1.35_f64.powi(step));
+    let moderate = loads.find(|load| real_median(port, *load, 2.0) > 3.0 * alone).unwrap();
+    let median = real_median(port, moderate, 8.0);
+    println!("round {round}: {alone:.2} ms at {LOW} writes a second, and {median:.2} ms at {moderate:.0}");
 
-    let saturated = simulated(model.clone().clients(CLIENTS).think(0.0));
-    report("saturation", saturated.throughput().mean, real_saturation(leader.port(), 4.0));
+    let per_write = fitted(alone, moderate, median);
+    println!("  the model: {:.2} ms for a batch, and {per_write:.3} ms for each of its writes", alone - per_write);
 
-    let median = |rate: f64| simulated(model.clone().arrivals(Arrivals::poisson(rate / 1000.0))).total().median.unwrap();
-    let real = doubling(low.median, 1.35, |rate| real_median(leader.port(), rate, 2.0));
-    report("twice the latency", doubling(low.median, 1.1, median), real);
-    let cores = (used_by_others(&nodes) - others) / (1000.0 * start.elapsed().as_secs_f64());
-    println!("  other programs used {cores:.2} cores");
+    let predicted = simulated(model(alone, per_write).clients(CLIENTS).think(0.0)).throughput().mean;
+    let real = real_saturation(port, 4.0);
+    println!("  saturation: predicted {predicted:.0} writes a second, measured {real:.0}, ratio {:.2}", predicted / real);
 }"""
 
 if __name__ == "__main__":
