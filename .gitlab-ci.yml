@@ -1,7 +1,7 @@
 # Checks that each chapter reproduces its saved outputs. Merge requests use the cache. A scheduled
 # pipeline compiles everything again and replaces the cache, so that the cache hides no failure.
 notebooks:
-  image: rust:1.95.0
+  image: rust:1.100.1
   timeout: 60 minutes
   variables:
     # A fresh clone, because cargo does not recompile sources that are older than the cache.

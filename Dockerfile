@@ -1,7 +1,7 @@
 # JupyterLab with the kernel, the chapters and the library for cells, all prebuilt:
 #   docker build --tag pillars . && docker run --publish 8888:8888 pillars
 ARG BASE=quay.io/jupyter/minimal-notebook:python-3.13
-FROM rust:1.95.0 AS rust
+FROM rust:1.100.1 AS rust
 # Completion learns the standard library from its documentation.
 RUN rustup component add rust-docs
 FROM $BASE

@@ -104,7 +104,8 @@ def rust(*command: str | Path, given: str | None = None) -> subprocess.Completed
     """Runs cargo or rustc, from the folder PILLARS_WEB_RUST if that is set."""
     cache().mkdir(parents=True, exist_ok=True)
     path = os.pathsep.join(filter(None, [os.environ.get("PILLARS_WEB_RUST"), os.environ.get("PATH")]))
-    env = os.environ | {"PATH": path} | pinned_rust()
+    # Only the kernel depends on the version of Rust. The library also compiles with conda-forge's, which is older.
+    env = os.environ | {"PATH": path, "PILLARS_ANY_RUST": "1"} | pinned_rust()
     return subprocess.run(command, cwd=cache(), env=env, input=given, capture_output=True, text=True, check=False)
 
 
@@ -122,7 +123,7 @@ def library() -> list[str]:
     """Compiles the library, and returns the options with which rustc finds it."""
     print("Compiling the library to WebAssembly, which takes a few minutes the first time", flush=True)
     options = ["--locked", "--package=pillars-course", "--profile=web", f"--target={TARGET}", f"--target-dir={cache()}"]
-    options.append("--message-format=json-render-diagnostics")
+    options += ["--ignore-rust-version", "--message-format=json-render-diagnostics"]
     built = rust("cargo", "build", f"--manifest-path={ROOT / 'Cargo.toml'}", *options)
     if built.returncode != 0:
         print(built.stderr, file=sys.stderr)

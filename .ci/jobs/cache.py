@@ -111,9 +111,8 @@ def pack(archive: Path, place: Path, entries: list[Path]) -> None:
 
 
 def save_crates(profile: str) -> None:
-    # Test programs have no ending, and all else that is built from the workspace has `pillars` in its name.
-    entries = [it for name in (".fingerprint", "build", "deps") for it in (TARGET / profile).glob(f"{name}/*")]
-    entries = [it for it in entries if "pillars" not in it.name and (it.is_dir() or matches(it.name, ("lib*", "*.d")))]
+    # Cargo has a folder for each package, and those of the workspace have `pillars` in their names.
+    entries = [it for it in (TARGET / profile).glob("build/*") if "pillars" not in it.name]
     if not crates(profile).exists():
         pack(crates(profile), TARGET / profile, entries)
 

@@ -43,20 +43,20 @@ jobs:
   hub:
     runs-on: ubuntu-latest
     container:
-      image: rust:1.95.0-bookworm
+      image: rust:1.100.1-bookworm
       options: --privileged
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
       - run: apt-get update && apt-get install --yes python3-venv
       - run: .ci/full --no-skips hub
   # These parts take their Rust from the packages of Debian 12.
   debian:
     runs-on: ubuntu-latest
-    container: rust:1.95.0-bookworm
+    container: rust:1.100.1-bookworm
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7

@@ -27,7 +27,7 @@ jobs:
   wheels:
     runs-on: ubuntu-latest
     container:
-      image: rust:1.95.0-bookworm
+      image: rust:1.100.1-bookworm
       # For the mounts of the test in a minimal Debian, and for the namespaces in which a submission is graded.
       options: --privileged
     timeout-minutes: 180

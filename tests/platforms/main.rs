@@ -28,6 +28,8 @@ impl Other {
     fn passes(&self, command: &mut Command) {
         let path = format!("{}:{}", self.bin.display(), std::env::var("PATH").unwrap());
         command.env("PATH", path).env_remove("RUSTC").env("PILLARS_WRAPPER", self.emulator);
+        // Debian's Rust is older than the one that Pillars requires.
+        command.env("PILLARS_ANY_RUST", "1");
         // Cargo has put its own toolchain's libraries there.
         passes(command.env_remove("LD_LIBRARY_PATH"));
     }

@@ -60,7 +60,7 @@ pub struct Judge {
     /// Run this once for each file that defines a solution. The files of a folder share the Cargo.toml, and each file has a
     /// package in `.solutions`. The Cargo.toml points to the sources of the installed library, so repeat the command if
     /// those sources or your folder move. A Cargo.toml that you have written yourself is never replaced. The editor needs
-    /// Rust 1.95 or later with the components rust-analyzer and rust-src, and downloads the library's dependencies on first
+    /// Rust 1.100 or later with the components rust-analyzer and rust-src, and downloads the library's dependencies on first
     /// use.
     #[arg(long, conflicts_with_all = ["stage", "seed", "save", "replay", "timeout"])]
     editor: bool,

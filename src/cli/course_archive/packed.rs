@@ -79,8 +79,9 @@ fn entries(archive: &mut Archive) -> Result<Vec<Entry>> {
     for index in 0..archive.len() {
         let entry = archive.by_index_raw(index).map_err(unreadable)?;
         // Some programs write UTF-8 without setting the flag that says so.
-        let name = str::from_utf8(entry.name_raw()).unwrap_or(entry.name());
-        let name = name.strip_prefix("./").unwrap_or(name);
+        let name = str::from_utf8(entry.name_raw()).map(Into::into).or_else(|_| entry.name());
+        let name = name.map_err(unreadable)?;
+        let name = name.strip_prefix("./").unwrap_or(&name);
         if !name.is_empty() && !name.split('/').any(is_litter) {
             entries.push(Entry { index, name: name.to_owned(), is_link: entry.is_symlink() });
         }

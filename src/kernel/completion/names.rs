@@ -2,6 +2,7 @@
 
 use pillars_jupyter::Completion;
 use pillars_parse::nesting::parse_file;
+use pillars_parse::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasAttrs, HasModuleItem, HasName, HasVisibility};
 use ra_ap_syntax::{Edition, SourceFile, SyntaxElement, SyntaxKind, SyntaxNode, TextSize};
 
@@ -164,8 +165,7 @@ pub fn bare(text: &str) -> &str {
 
 /// The offset at which a definition starts, after its comments and attributes.
 fn code_start(item: &SyntaxNode) -> TextSize {
-    let is_code =
-        |part: &SyntaxElement| !part.kind().is_trivia() && part.kind() != SyntaxKind::ATTR;
+    let is_code = |part: &SyntaxElement| !part.kind().is_blank() && part.kind() != SyntaxKind::ATTR;
     let first = item.children_with_tokens().find(is_code);
     first.map_or(item.text_range().start(), |part| part.text_range().start())
 }
@@ -257,10 +257,10 @@ pub fn described<T: HasName>(item: &T, kind: &'static str, of: Option<String>) -
 
 /// The documentation as it stands in the source, with the indentation of its examples.
 pub fn documentation(item: &SyntaxNode) -> String {
-    let comments = ast::DocCommentIter::from_syntax_node(item);
-    let lines = comments.filter_map(|comment| {
-        let (text, _) = comment.doc_comment()?;
-        Some(text.strip_prefix(' ').unwrap_or(text).trim_end().to_owned())
+    let comments = item.children().filter_map(ast::DocComment::cast);
+    let lines = comments.map(|comment| {
+        let text = comment.text();
+        text.strip_prefix(' ').unwrap_or(text).trim_end().to_owned()
     });
     lines.collect::<Vec<_>>().join("\n")
 }

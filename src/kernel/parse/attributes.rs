@@ -1,6 +1,7 @@
 //! Attributes of the whole program, such as `#![allow(..)]`. Limits and the levels of lints hold for the rest of the session.
 
 use super::Split;
+use crate::tokens::Blank as _;
 use ra_ap_syntax::{AstNode, Edition, SourceFile, SyntaxKind};
 
 const LIMITS: [&str; 2] = ["recursion_limit", "type_length_limit"];
@@ -131,7 +132,7 @@ fn is_name(token: &str) -> bool {
 fn tokens(text: &str) -> Vec<String> {
     let file = SourceFile::parse(text, Edition::Edition2024).tree();
     let tokens = file.syntax().descendants_with_tokens().filter_map(|part| part.into_token());
-    tokens.filter(|token| !token.kind().is_trivia()).map(|token| token.to_string()).collect()
+    tokens.filter(|token| !token.kind().is_blank()).map(|token| token.to_string()).collect()
 }
 
 /// Whether a part of the cell has the keyword `unsafe`, and no attribute that names the lint.

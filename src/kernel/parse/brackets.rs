@@ -1,6 +1,7 @@
 //! Finds the brackets, string literals and comments that a cell leaves unclosed.
 
 use super::nesting::parse_file;
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::AstNode;
 use ra_ap_syntax::{Edition, NodeOrToken, SyntaxKind};
 
@@ -71,7 +72,7 @@ fn all(code: &str) -> Result<(Vec<Open>, Option<Open>), Wrong> {
                     // `(a});` has an extra bracket, whereas `(a};` has the wrong closing bracket.
                     let mut behind =
                         std::iter::successors(token.next_token(), |it| it.next_token());
-                    let next = behind.find(|it| !it.kind().is_trivia());
+                    let next = behind.find(|it| !it.kind().is_blank());
                     let is_closed = next.is_some_and(|it| it.text() == end_of(begun.sign));
                     return Err(if is_closed { stray } else { Wrong::Unclosed(begun) });
                 }
@@ -80,7 +81,7 @@ fn all(code: &str) -> Result<(Vec<Open>, Option<Open>), Wrong> {
                     doubtful.get_or_insert(begun);
                 }
             }
-            SyntaxKind::COMMENT if text.starts_with("/*") && !text.ends_with("*/") => {
+            kind if kind.is_blank() && text.starts_with("/*") && !text.ends_with("*/") => {
                 return Ok((vec![Open { sign: "/*", ..here }], None));
             }
             SyntaxKind::LIFETIME_IDENT => quote = Some(here),

@@ -1,6 +1,7 @@
 //! Finds the names that a format string captures. No other word of a string refers to a variable or a definition.
 
 use super::source::{has_word, words};
+use crate::tokens::Blank as _;
 use ra_ap_syntax::{Direction, SyntaxKind, SyntaxNode, SyntaxToken, T};
 use std::iter::successors;
 
@@ -52,7 +53,7 @@ fn may_be_format(string: &SyntaxToken) -> bool {
 /// The name of the macro whose arguments these are. Inside another macro's arguments, a call is only tokens.
 fn macro_of(arguments: &SyntaxNode) -> Option<SyntaxToken> {
     let before = successors(arguments.first_token()?.prev_token(), SyntaxToken::prev_token);
-    let mut before = before.filter(|token| !token.kind().is_trivia());
+    let mut before = before.filter(|token| !token.kind().is_blank());
     before.next().filter(|sign| sign.kind() == T![!])?;
     before.next().filter(|name| name.kind() == SyntaxKind::IDENT)
 }

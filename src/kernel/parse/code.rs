@@ -5,6 +5,7 @@ use super::nesting::parse_file;
 use super::source::parse;
 use super::tokens::tokens;
 use super::{Mentions, awaits_outside_async};
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasModuleItem, HasName};
 use ra_ap_syntax::{Edition, SyntaxElement, SyntaxKind, T};
 use std::collections::BTreeSet;
@@ -47,7 +48,7 @@ pub fn implementation(text: &str) -> Option<Implementation> {
     let key = key.iter().filter(|token| {
         let is_qualifier = token.next_token().is_some_and(|next| next.kind() == T![::]);
         let is_sign = [T![::], T![lifetime_ident]].contains(&token.kind());
-        !token.kind().is_trivia() && !is_qualifier && !is_sign
+        !token.kind().is_blank() && !is_qualifier && !is_sign
     });
     let key = key.map(|it| if parameters.contains(&it.to_string()) { "_" } else { it.text() });
     Some(Implementation {

@@ -2,6 +2,7 @@
 //! at the current folder of cells, as they do for `std::fs`, and not at the temporary folder in which the cell is compiled.
 
 use super::source::parse;
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, AstToken, HasAttrs, HasName};
 use ra_ap_syntax::{SyntaxNode, SyntaxToken, TextRange};
 use std::iter::successors;
@@ -47,7 +48,7 @@ impl Reading {
     pub fn of(node: &SyntaxNode) -> Option<Self> {
         let opening = ast::TokenTree::cast(node.clone())?.left_delimiter_token()?;
         let before = successors(opening.prev_token(), SyntaxToken::prev_token);
-        let mut before = before.filter(|token| !token.kind().is_trivia());
+        let mut before = before.filter(|token| !token.kind().is_blank());
         before.next().filter(|token| token.text() == "!")?;
         let name = before.next().filter(|token| READERS.contains(&token.text()))?;
         let mut parts = node.children_with_tokens();
@@ -67,7 +68,7 @@ pub fn named_variables(code: &str) -> Vec<String> {
     let all =
         parse(code).1.syntax_node().descendants_with_tokens().filter_map(|it| it.into_token());
     let tokens =
-        Vec::from_iter(all.filter(|token| !token.kind().is_trivia() && token.text() != "!"));
+        Vec::from_iter(all.filter(|token| !token.kind().is_blank() && token.text() != "!"));
     let name = |call: &[SyntaxToken]| {
         let reads = ["var", "var_os", "env", "option_env"].contains(&call[0].text())
             && call[1].text() == "(";
@@ -112,7 +113,7 @@ fn linked(node: &SyntaxNode) -> Option<(ast::String, String)> {
     let is_link = ast::Attr::can_cast(node.kind()) && node.to_string().starts_with(LINK);
     let tokens =
         is_link.then(|| node.descendants_with_tokens().filter_map(|it| it.into_token()))?;
-    let tokens: Vec<_> = tokens.filter(|token| !token.kind().is_trivia()).collect();
+    let tokens: Vec<_> = tokens.filter(|token| !token.kind().is_blank()).collect();
     let value = |key: &str| {
         let pair = tokens.windows(3).find(|pair| pair[0].text() == key)?;
         ast::String::cast(pair[2].clone())

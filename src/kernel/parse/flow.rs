@@ -4,6 +4,7 @@ use super::captures::captured_by;
 use super::code;
 use super::methods::{MethodCall, method_calls};
 use super::outline::tokens;
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode};
 use ra_ap_syntax::{NodeOrToken, SyntaxKind, SyntaxNode, SyntaxToken};
 use std::collections::BTreeSet;
@@ -39,7 +40,7 @@ impl Flow {
     /// The same, in which only the tokens that count are reads and calls.
     pub(crate) fn of_tokens(node: &SyntaxNode, counts: &dyn Fn(&SyntaxToken) -> bool) -> Self {
         let all = node.descendants_with_tokens().filter_map(NodeOrToken::into_token);
-        let all: Vec<SyntaxToken> = all.filter(|token| !token.kind().is_trivia()).collect();
+        let all: Vec<SyntaxToken> = all.filter(|token| !token.kind().is_blank()).collect();
         let text = |at: Option<usize>| at.and_then(|at| all.get(at)).map_or("", |it| it.text());
         let locals = locals(node);
         let value = ast::LetStmt::cast(node.clone()).and_then(|it| it.initializer());

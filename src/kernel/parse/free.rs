@@ -2,6 +2,7 @@
 
 use super::imports::leaves;
 use super::source::words;
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode};
 use ra_ap_syntax::{NodeOrToken, SyntaxKind, SyntaxNode, SyntaxToken};
 use std::collections::BTreeSet;
@@ -13,7 +14,7 @@ const OUTWARD: [&str; 3] = ["crate", "self", "super"];
 /// field or a variant, a later segment of a path, or a name that a module or a block has for itself.
 pub fn free_words(file: &SyntaxNode) -> BTreeSet<String> {
     let tokens = file.descendants_with_tokens().filter_map(NodeOrToken::into_token);
-    let tokens: Vec<SyntaxToken> = tokens.filter(|token| !token.kind().is_trivia()).collect();
+    let tokens: Vec<SyntaxToken> = tokens.filter(|token| !token.kind().is_blank()).collect();
     let scopes = file.descendants().filter_map(|node| Some((own_names(&node)?, node)));
     let scopes: Vec<_> = scopes.collect();
     let is_free = |at: usize, word: &String| {

@@ -74,9 +74,9 @@ pub(crate) fn replacement(
 
 /// A token without line breaks, if it can be written so.
 fn on_one_line(token: &SyntaxToken) -> Option<String> {
-    if let Some(comment) = ast::Comment::cast(token.clone()) {
+    if let Some(comment) = ast::AnyComment::cast(token.clone()) {
         let sign = if comment.is_inner() { "#!" } else { "#" };
-        let attribute = comment.doc_comment().map(|(text, _)| format!("{sign}[doc = {text:?}]"));
+        let attribute = comment.doc_kind().map(|_| format!("{sign}[doc = {:?}]", comment.text()));
         return Some(attribute.unwrap_or_else(|| " ".to_owned()));
     }
     match token.kind() {

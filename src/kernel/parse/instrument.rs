@@ -4,8 +4,9 @@
 
 use super::items::written_items;
 use super::statics::{Declared, declared_by};
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasAttrs, HasName, HasVisibility};
-use ra_ap_syntax::{NodeOrToken, SyntaxElement, SyntaxKind, SyntaxNode, TextRange, TextSize};
+use ra_ap_syntax::{SyntaxElement, SyntaxKind, SyntaxNode, TextRange, TextSize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
@@ -269,14 +270,8 @@ fn visible(node: &(impl HasVisibility + HasAttrs), edits: &mut Edits) {
     if let Some(visibility) = node.visibility() {
         return whole(&visibility, edits);
     }
-    let before = |part: &NodeOrToken<SyntaxNode, _>| match part {
-        NodeOrToken::Node(node) => ast::Attr::can_cast(node.kind()),
-        NodeOrToken::Token(token) => {
-            let token: &ra_ap_syntax::SyntaxToken = token;
-            matches!(token.kind(), SyntaxKind::WHITESPACE | SyntaxKind::COMMENT)
-        }
-    };
-    if let Some(first) = node.syntax().children_with_tokens().find(|part| !before(part)) {
+    let before = |kind: SyntaxKind| kind.is_blank() || kind == SyntaxKind::ATTR;
+    if let Some(first) = node.syntax().children_with_tokens().find(|part| !before(part.kind())) {
         edits.before(first.text_range().start(), "pub ");
     }
 }
@@ -297,7 +292,7 @@ fn publish_written(tree: &SyntaxNode, edits: &mut Edits) {
         SyntaxKind::STATIC_KW,
         SyntaxKind::TYPE_KW,
     ];
-    let parts = tree.children_with_tokens().filter(|part| !part.kind().is_trivia());
+    let parts = tree.children_with_tokens().filter(|part| !part.kind().is_blank());
     let parts: Vec<SyntaxElement> = parts.collect();
     let (mut is_structure, mut has_own_methods) = (false, false);
     for (at, part) in parts.iter().enumerate() {
@@ -347,7 +342,7 @@ fn publish_written(tree: &SyntaxNode, edits: &mut Edits) {
 /// Inserts `pub` before each field of a tuple struct in a macro's token tree, such as `(u32, Map<u8, $type>)`.
 fn publish_positions(tree: &SyntaxNode, edits: &mut Edits) {
     let (mut depth, mut begins) = (0, true);
-    for part in tree.children_with_tokens().skip(1).filter(|part| !part.kind().is_trivia()) {
+    for part in tree.children_with_tokens().skip(1).filter(|part| !part.kind().is_blank()) {
         let start = part.text_range().start();
         let rest = tree.text().slice(start - tree.text_range().start()..).to_string();
         // `$vis $type` has a visibility already.
@@ -366,7 +361,7 @@ fn publish_positions(tree: &SyntaxNode, edits: &mut Edits) {
 
 /// Inserts `pub` before each field in a macro's token tree, such as `{ id: u32, $( $name: $type ),* }`.
 fn publish_fields(tree: &SyntaxNode, edits: &mut Edits) {
-    let parts = tree.children_with_tokens().filter(|part| !part.kind().is_trivia());
+    let parts = tree.children_with_tokens().filter(|part| !part.kind().is_blank());
     let parts: Vec<SyntaxElement> = parts.collect();
     let kind = |at: usize| parts.get(at).map(SyntaxElement::kind);
     let begins = |at: usize| {

@@ -2,6 +2,7 @@
 
 use super::outline::is_standard_macro;
 use super::source::{Piece, words};
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasGenericParams, HasName};
 use ra_ap_syntax::{SyntaxElement, SyntaxKind, SyntaxNode, TextRange, TextSize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -179,7 +180,7 @@ const BEGINNINGS: [SyntaxKind; 12] = [
 fn right_sides(rules: &ast::MacroRules) -> Vec<SyntaxNode> {
     let rules = rules.token_tree().map(|tree| tree.syntax().clone());
     let parts = rules.into_iter().flat_map(|rules| rules.children_with_tokens());
-    let parts: Vec<_> = parts.filter(|part| !part.kind().is_trivia()).collect();
+    let parts: Vec<_> = parts.filter(|part| !part.kind().is_blank()).collect();
     let is_written = |at: usize| at > 0 && parts[at - 1].kind() == SyntaxKind::R_ANGLE;
     let trees = parts.iter().enumerate().filter(|(at, _)| is_written(*at));
     trees.filter_map(|(_, part)| part.as_node().cloned()).collect()
@@ -198,7 +199,7 @@ fn first_word(tree: &SyntaxNode) -> Option<SyntaxElement> {
         let text = part.as_node().map(|node| node.text().to_string());
         match (part.kind(), text) {
             (SyntaxKind::POUND | SyntaxKind::DOLLAR | SyntaxKind::STAR, _) => {}
-            (kind, None) if kind.is_trivia() => {}
+            (kind, None) if kind.is_blank() => {}
             // `#[derive(Debug)]`, `$(#[$meta])*`
             (_, Some(text)) if text.starts_with('[') || text.starts_with("(#") => {}
             (_, Some(text)) if text.starts_with('(') => return first_word(part.as_node()?),
@@ -262,7 +263,7 @@ pub fn given(name: &str, call: &ast::MacroCall) -> Vec<Given> {
         [SyntaxKind::STRUCT_KW, SyntaxKind::ENUM_KW, SyntaxKind::FN_KW, SyntaxKind::TRAIT_KW];
     let tree = call.token_tree().filter(|_| !QUOTING.contains(&name));
     let parts = tree.iter().flat_map(|tree| tree.syntax().children_with_tokens());
-    let parts: Vec<_> = parts.filter(|part| !part.kind().is_trivia()).collect();
+    let parts: Vec<_> = parts.filter(|part| !part.kind().is_blank()).collect();
     let found = parts.windows(3).filter_map(|part| {
         // A definition starts after the opening bracket, after an attribute, or after another definition.
         let is_private = match part[0].kind() {

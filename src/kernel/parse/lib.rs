@@ -65,6 +65,7 @@ use ra_ap_syntax::{NodeOrToken, SyntaxKind, SyntaxNode, TextRange, TextSize};
 use statics::{Declared, declared_by};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
+use tokens::Blank as _;
 
 /// A cell, taken apart.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -214,8 +215,9 @@ pub fn split_with<W: Into<Option<bool>>>(code: &str, writes_items: &dyn Fn(&str)
             split.items.push(Item { piece, names, kind: Kind::Static });
         }
     }
+    let nodes = body.syntax().children().filter(|node| !node.kind().is_blank());
     let (items, statements): (Vec<_>, Vec<_>) =
-        body.syntax().children().partition(|node| others.contains(&node.text_range()));
+        nodes.partition(|node| others.contains(&node.text_range()));
     items.into_iter().for_each(|item| split.in_items.extend(Mentions::of(&[item])));
     split.in_statements = Mentions::of(&statements);
     let tail = body.tail_expr().filter(|tail| !has_errors && !is_braced_macro(tail));
@@ -447,8 +449,7 @@ fn awaits_outside_async(node: &SyntaxNode) -> bool {
 /// Comments before an expression belong to its node; they are left out, so that
 /// the piece begins at code.
 fn without_leading_comments(node: &SyntaxNode) -> TextRange {
-    let trivia = |kind| matches!(kind, SyntaxKind::WHITESPACE | SyntaxKind::COMMENT);
-    let first = node.children_with_tokens().find(|part| !trivia(part.kind()));
+    let first = node.children_with_tokens().find(|part| !part.kind().is_blank());
     let start = first.map_or(node.text_range().start(), |part| part.text_range().start());
     TextRange::new(start, node.text_range().end())
 }
@@ -456,7 +457,7 @@ fn without_leading_comments(node: &SyntaxNode) -> TextRange {
 /// Whether the range contains more than comments and white space, apart from the ranges `out`.
 fn has_code(file: &SyntaxNode, range: TextRange, out: &[TextRange]) -> bool {
     let tokens = file.descendants_with_tokens().filter_map(NodeOrToken::into_token);
-    let mut code = tokens.filter(|token| !token.kind().is_trivia()).map(|token| token.text_range());
+    let mut code = tokens.filter(|token| !token.kind().is_blank()).map(|token| token.text_range());
     code.any(|at| range.contains_range(at) && !out.iter().any(|out| out.contains_range(at)))
 }
 

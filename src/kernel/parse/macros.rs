@@ -3,6 +3,7 @@
 use super::instrument::Edits;
 use super::items::{Item, Kind, Name, describe, own_name};
 use super::source::{Piece, has_word};
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasAttrs, HasModuleItem, HasName};
 use ra_ap_syntax::{Edition, SyntaxElement, SyntaxKind, SyntaxNode};
 use std::collections::BTreeSet;
@@ -81,7 +82,7 @@ pub(crate) fn publish(item: &ast::Item, edits: &mut Edits) {
 /// Adapts the tokens of a macro. `$crate` becomes `crate` if `is_own`, because the calling crate imports what the macro
 /// names. If the tokens are `is_code` and not arguments, a static gets `#[used]`, so that other builds can link to it.
 fn adapt(tree: &SyntaxNode, is_own: bool, is_code: bool, edits: &mut Edits) {
-    let parts = tree.children_with_tokens().filter(|part| !part.kind().is_trivia());
+    let parts = tree.children_with_tokens().filter(|part| !part.kind().is_blank());
     let parts: Vec<SyntaxElement> = parts.collect();
     let kind = |at: usize| parts.get(at).map(SyntaxElement::kind);
     for (at, part) in parts.iter().enumerate().skip(1) {
@@ -135,7 +136,8 @@ pub fn expansions(expanded: &str) -> Vec<Expansion> {
 
 fn expansion(probe: &ast::Fn) -> Option<Expansion> {
     let body = probe.body()?.stmt_list()?;
-    let parts: Vec<SyntaxNode> = body.syntax().children().collect();
+    let parts: Vec<SyntaxNode> =
+        body.syntax().children().filter(|it| !it.kind().is_blank()).collect();
     let items: Vec<ast::Item> = parts.iter().cloned().filter_map(ast::Item::cast).collect();
     if items.len() < parts.len() {
         return (!body.to_string().contains("/*ERROR*/")).then_some(Expansion::Code);

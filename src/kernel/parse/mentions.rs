@@ -1,5 +1,6 @@
 //! The names that code uses without defining them. The engine tells from them whether a cell needs polars.
 
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode};
 use ra_ap_syntax::{NodeOrToken, SyntaxKind, SyntaxNode, SyntaxToken};
 use std::collections::BTreeSet;
@@ -21,7 +22,7 @@ impl Mentions {
         let defined: BTreeSet<String> = names.map(|name| name.text().to_string()).collect();
         let parts = nodes.iter().flat_map(SyntaxNode::descendants_with_tokens);
         let tokens = parts.filter_map(NodeOrToken::into_token);
-        let tokens: Vec<SyntaxToken> = tokens.filter(|token| !token.kind().is_trivia()).collect();
+        let tokens: Vec<SyntaxToken> = tokens.filter(|token| !token.kind().is_blank()).collect();
         let text = |at: Option<usize>| at.and_then(|at| tokens.get(at)).map_or("", |it| it.text());
         // Inside a macro `::` is two tokens.
         let is_separator = |near, far| text(near) == "::" || [text(near), text(far)] == [":"; 2];

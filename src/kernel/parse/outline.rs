@@ -2,6 +2,7 @@
 //! left out, so the outline stays the same when only such a body changes.
 
 use super::free::free_words;
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasModuleItem};
 use ra_ap_syntax::{Edition, NodeOrToken, SourceFile, SyntaxKind, SyntaxNode};
 use std::collections::BTreeSet;
@@ -91,7 +92,7 @@ fn inside(function: &ast::Fn) -> Inside {
         return Inside::Result;
     }
     let parts = function.body().into_iter().flat_map(|it| it.syntax().descendants_with_tokens());
-    let parts: Vec<_> = parts.filter(|part| !part.kind().is_trivia()).collect();
+    let parts: Vec<_> = parts.filter(|part| !part.kind().is_blank()).collect();
     // The arguments of a macro are only tokens, so tokens are examined everywhere.
     let of = |at: usize| {
         let is_argument = parts[at].parent().is_some_and(|it| it.kind() == SyntaxKind::TOKEN_TREE);
@@ -136,7 +137,7 @@ pub(crate) fn tokens(node: &SyntaxNode, left_out: &dyn Fn(&SyntaxNode) -> bool) 
             ra_ap_syntax::WalkEvent::Enter(NodeOrToken::Node(node)) if left_out(&node) => {
                 walk.skip_subtree();
             }
-            ra_ap_syntax::WalkEvent::Enter(NodeOrToken::Token(it)) if !it.kind().is_trivia() => {
+            ra_ap_syntax::WalkEvent::Enter(NodeOrToken::Token(it)) if !it.kind().is_blank() => {
                 all.push(it.text().to_owned());
             }
             _ => {}

@@ -1,6 +1,7 @@
 //! `line!()` and `file!()` return the user's line and cell, not those of the file that is compiled.
 
 use super::source::{BEFORE, parse};
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode};
 use ra_ap_syntax::{NodeOrToken, SyntaxKind, SyntaxToken};
 use std::iter::successors;
@@ -34,7 +35,7 @@ fn call(name: &SyntaxToken) -> Option<Range<usize>> {
         return None;
     }
     let behind = successors(name.next_token(), SyntaxToken::next_token);
-    let signs: Vec<SyntaxToken> = behind.filter(|it| !it.kind().is_trivia()).take(3).collect();
+    let signs: Vec<SyntaxToken> = behind.filter(|it| !it.kind().is_blank()).take(3).collect();
     let is_call = signs.iter().map(SyntaxToken::kind).eq([
         SyntaxKind::BANG,
         SyntaxKind::L_PAREN,

@@ -4,6 +4,7 @@
 //! over as soon as it exists. A call that has begun stays in the build in which it began.
 
 use crate::loops::may_loop_long;
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasName};
 use ra_ap_syntax::{Edition, SourceFile, SyntaxKind, SyntaxNode, SyntaxToken};
 use std::collections::{BTreeMap, BTreeSet};
@@ -109,7 +110,7 @@ impl Function {
 
 fn tokens(node: &SyntaxNode) -> Vec<SyntaxToken> {
     let all = node.descendants_with_tokens().filter_map(|it| it.into_token());
-    all.filter(|token| !token.kind().is_trivia()).collect()
+    all.filter(|token| !token.kind().is_blank()).collect()
 }
 
 /// The names in the fields of each struct and enum. Inside `data!` these are only tokens.

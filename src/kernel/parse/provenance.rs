@@ -4,6 +4,7 @@
 use super::bindings::bound;
 use super::flow::Flow;
 use super::instrument::{Edits, is_evaluated_by_compiler};
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasArgList, HasAttrs};
 use ra_ap_syntax::{NodeOrToken, SyntaxKind, SyntaxNode, SyntaxToken};
 use std::collections::BTreeSet;
@@ -90,7 +91,7 @@ pub fn announce(node: &SyntaxNode, edits: &mut Edits) {
     edits.behind(brace.text_range().end(), &enter);
 
     let runs = |it: &SyntaxNode| ast::Expr::can_cast(it.kind()) || !ast::Item::can_cast(it.kind());
-    for statement in node.children().filter(runs) {
+    for statement in node.children().filter(|it| !it.kind().is_blank()).filter(runs) {
         let binds = ast::LetStmt::cast(statement.clone()).map(|it| bound(&it)).unwrap_or_default();
         let call = Provenance::of(&statement).announcement(binds.iter().map(|it| &it.binding.name));
         edits.before(statement.text_range().start(), &call);

@@ -5,6 +5,7 @@ use super::captures::captured;
 use super::flow::Flow;
 use super::provenance::Provenance;
 use super::source::{Piece, words};
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasAttrs};
 use ra_ap_syntax::{NodeOrToken, SyntaxKind, SyntaxNode, SyntaxToken};
 use std::collections::BTreeSet;
@@ -80,7 +81,7 @@ impl Statement {
     /// Describes the statement `node`, whose text is `piece`.
     pub fn of(node: &SyntaxNode, piece: Piece) -> Self {
         let tokens = node.descendants_with_tokens().filter_map(NodeOrToken::into_token);
-        let tokens: Vec<SyntaxToken> = tokens.filter(|token| !token.kind().is_trivia()).collect();
+        let tokens: Vec<SyntaxToken> = tokens.filter(|token| !token.kind().is_blank()).collect();
         let text = |at: usize| tokens.get(at).map_or("", |token| token.text());
         let before = |at: usize, by: usize| at.checked_sub(by).map_or("", text);
         let statement = ast::LetStmt::cast(node.clone());

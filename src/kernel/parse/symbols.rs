@@ -3,6 +3,7 @@
 
 use super::instrument::Edits;
 use super::outline::tokens;
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasModuleItem, HasName};
 use ra_ap_syntax::{Edition, SourceFile, SyntaxKind, SyntaxNode, TextRange, TextSize};
 
@@ -40,7 +41,7 @@ pub fn with_symbols(text: &str, symbol: &dyn Fn(&Static) -> String) -> String {
         if let Some(item) = ast::Static::cast(node.clone()) {
             let has_symbol = ["no_mangle", "export_name"].map(|it| item.to_string().contains(it));
             if item.body().is_some() && !has_symbol.contains(&true) {
-                let first = node.children_with_tokens().find(|part| !part.kind().is_trivia());
+                let first = node.children_with_tokens().find(|part| !part.kind().is_blank());
                 let start = first.map_or(node.text_range(), |it| it.text_range()).start();
                 edits.before(start, &attribute(&item, &node));
             }

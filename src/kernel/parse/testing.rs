@@ -6,6 +6,7 @@
 use super::origin::{LoadedText, Origin};
 use super::tokens::tokens;
 use super::{Item, Kind, Piece, Text, has_word};
+use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasAttrs, HasModuleItem, HasName};
 use ra_ap_syntax::{Edition, SourceFile, SyntaxKind, T};
 use std::sync::Arc;
@@ -152,7 +153,7 @@ fn name_of(attribute: &ast::Attr) -> String {
 /// An attribute on one line, without comments.
 fn in_line(attribute: &ast::Attr) -> String {
     let parts = attribute.syntax().descendants_with_tokens().filter_map(|it| it.into_token());
-    parts.filter(|it| !it.kind().is_trivia()).map(|it| it.to_string()).collect()
+    parts.filter(|it| !it.kind().is_blank()).map(|it| it.to_string()).collect()
 }
 
 /// The text with `true` for the option `test` in each `cfg(..)`, `cfg!(..)` and `cfg_attr(..)`.

@@ -3,11 +3,26 @@
 use ra_ap_parser::{Edition, LexedStr, SyntaxKind, T};
 use std::ops::Range;
 
-/// The tokens of a text with their ranges, without white space.
+/// Tells white space and comments from code. The parser counts doc comments as code, because they are attributes.
+pub trait Blank {
+    /// Whether this is white space or a comment of any kind.
+    fn is_blank(&self) -> bool;
+}
+
+impl Blank for SyntaxKind {
+    fn is_blank(&self) -> bool {
+        self.is_trivia()
+            || matches!(self, Self::DOC_COMMENT | Self::INNER_DOC_COMMENT | Self::OUTER_DOC_COMMENT)
+    }
+}
+
+/// The tokens of a text with their ranges, without white space. All comments have the kind `COMMENT`.
 pub(crate) fn tokens(text: &str) -> Vec<(SyntaxKind, Range<usize>)> {
     let lexed = LexedStr::new(Edition::Edition2021, text);
     let all = (0..lexed.len()).map(|at| (lexed.kind(at), lexed.text_range(at)));
-    all.filter(|(kind, _)| *kind != SyntaxKind::WHITESPACE).collect()
+    let all = all.filter(|(kind, _)| *kind != SyntaxKind::WHITESPACE);
+    all.map(|(kind, range)| (if kind.is_blank() { SyntaxKind::COMMENT } else { kind }, range))
+        .collect()
 }
 
 /// The ranges of the string literals.

@@ -78,6 +78,7 @@ fn try_to_build(
 
     let mut command = cargo(root, toolchain);
     command.args(goal.arguments).args(["-p", goal.package, "--locked", "--profile", goal.profile]);
+    command.args(crate::toolchain::takes_any_rust().then_some("--ignore-rust-version"));
     command.arg("--message-format=json-render-diagnostics");
     if !goal.flags.is_empty() {
         command.arg("--").args(&goal.flags);

@@ -19,7 +19,7 @@ const PACKAGE: &str = "pillars-course";
 /// notebook's metadata.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Environment {
-    /// The compiler's release, such as `1.95.0`.
+    /// The compiler's release, such as `1.100.1`.
     pub rustc: String,
     /// The version of the library for cells.
     pub library: String,

@@ -29,9 +29,6 @@ const INSTALLED: &str = "rust/bin/rustc";
 /// Names the version of Rust that rustup chooses.
 const PINNED: &str = include_str!("../../../rust-toolchain.toml");
 
-/// Other versions with which the kernel's tests have passed; see `src/kernel/README.md`.
-const ALSO_TESTED: [&str; 1] = ["1.96"];
-
 impl Toolchain {
     /// Finds the compiler that was installed with this program and built its libraries. Without one, it asks `RUSTC` or
     /// the rustc on PATH in the folder `root`, where rustup follows `rust-toolchain.toml`.
@@ -86,10 +83,16 @@ impl Toolchain {
         if self.version.contains("-apple-darwin") { System::MacOs } else { System::Linux }
     }
 
-    /// The folder with the HTML documentation of the standard library, if it is installed.
+    /// The folder with the HTML documentation of the standard library, if it is installed. A minimal toolchain borrows
+    /// that of another toolchain of rustup, because the library changes little between versions.
     pub fn documentation(&self) -> Option<PathBuf> {
         let sysroot = self.rustc.parent()?.parent()?;
-        Some(sysroot.join("share/doc/rust/html/std")).filter(|folder| folder.is_dir())
+        let toolchains = sysroot.parent().filter(|folder| folder.ends_with("toolchains"));
+        let others = toolchains.into_iter().flat_map(std::fs::read_dir).flatten().flatten();
+        let pages_of = |sysroot: &Path| {
+            Some(sysroot.join("share/doc/rust/html/std")).filter(|folder| folder.is_dir())
+        };
+        pages_of(sysroot).or_else(|| others.filter_map(|other| pages_of(&other.path())).min())
     }
 
     /// Whether cargo is available. Without cargo, cells still run, but no library can be built.
@@ -97,7 +100,7 @@ impl Toolchain {
         answer(Command::new(&self.cargo).arg("-V")).is_ok()
     }
 
-    /// The version that the checkout asks rustup for, such as `1.95.0`.
+    /// The version that the checkout asks rustup for, such as `1.100.1`.
     pub fn pinned() -> &'static str {
         static CHANNEL: LazyLock<Option<String>> = LazyLock::new(|| {
             let file: toml::Table = PINNED.parse().ok()?;
@@ -128,25 +131,25 @@ impl Toolchain {
     pub fn notice(&self) -> Option<String> {
         self.needs_self_test().then(|| {
             format!(
-                "Rust {} is later than the versions with which Pillars was tested, so cells run only after a self-test of the kernel; if one misbehaves, use Rust {}",
+                "Rust {} is later than the version with which Pillars was tested, so cells run only after a self-test of the kernel; if one misbehaves, use Rust {}",
                 self.number(),
                 Self::pinned()
             )
         })
     }
 
-    /// The version, such as `1.95.0`.
+    /// The version, such as `1.100.1`.
     pub fn number(&self) -> &str {
         self.release().split(' ').nth(1).unwrap_or_default()
     }
 
-    /// The line such as `rustc 1.95.0 (…)`.
+    /// The line such as `rustc 1.100.1 (…)`.
     pub fn release(&self) -> &str {
         self.version.lines().next().unwrap_or_default()
     }
 }
 
-fn takes_any_rust() -> bool {
+pub(crate) fn takes_any_rust() -> bool {
     std::env::var_os("PILLARS_ANY_RUST").is_some()
 }
 
@@ -156,7 +159,7 @@ fn minor(version: &str) -> Vec<u32> {
 }
 
 fn is_tested(version: &str) -> bool {
-    ALSO_TESTED.into_iter().chain([Toolchain::pinned()]).any(|it| minor(it) == minor(version))
+    minor(version) == minor(Toolchain::pinned())
 }
 
 fn existing(path: PathBuf) -> Option<PathBuf> {
@@ -212,17 +215,17 @@ mod tests {
     fn cargo_refuses_the_same_versions_before_it_compiles_anything() {
         let folder = tempfile::tempdir().unwrap();
         for (version, is_accepted) in
-            [(Toolchain::pinned(), true), ("1.100.0", true), ("1.94.1", false), ("1.9.0", false)]
+            [(Toolchain::pinned(), true), ("1.101.0", true), ("1.99.1", false), ("1.9.0", false)]
         {
             assert_eq!(cargo_accepts(version, folder.path(), None), is_accepted, "{version}");
             assert_eq!(minor(version) >= minor(Toolchain::pinned()), is_accepted, "{version}");
         }
-        assert!(cargo_accepts("1.94.1", folder.path(), Some("1")));
+        assert!(cargo_accepts("1.99.1", folder.path(), Some("1")));
     }
 
     #[test]
     fn a_later_version_is_untested() {
-        let versions = [Toolchain::pinned(), "1.96.1", "1.97.0-nightly", "1.950.0"];
+        let versions = [Toolchain::pinned(), "1.100.9", "1.101.0-nightly", "1.1000.0"];
         assert_eq!(versions.map(is_tested), [true, true, false, false]);
     }
 }

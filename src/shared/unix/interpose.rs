@@ -114,6 +114,7 @@ macro_rules! stand_ins {
             #[cfg(any(target_arch = "x86_64", target_arch = "aarch64"))]
             #[cfg_attr(feature = "stand-ins", unsafe(export_name = stringify!($name)))]
             #[allow(dead_code, reason = "only the loader refers to it")]
+            #[allow(invalid_runtime_symbol_definitions, reason = "the assembly passes on any arguments and result")]
             #[unsafe(naked)]
             unsafe extern "C" fn stand_in() {
                 $crate::interpose::jump_after!(hook)

@@ -48,7 +48,7 @@ jobs:
           sed -n 's|^\./wheels/||p' pillars-requirements.txt |
             xargs -I WHEEL gh release download wheels --pattern WHEEL --dir wheels
       - name: Get Rust for WebAssembly, which makes boards of your own play in the book
-        run: rustup toolchain install 1.95.0 --profile minimal --target wasm32-unknown-unknown
+        run: rustup toolchain install 1.100.1 --profile minimal --target wasm32-unknown-unknown
       - name: Execute the notebooks, compare their outputs, and make the book
         run: python3 publish.py
       # Also after a failed check, so that the next run need not compile again.

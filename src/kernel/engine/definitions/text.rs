@@ -3,6 +3,7 @@
 use crate::parse::captures::captured_by;
 use crate::parse::items::{given, macros, own_name};
 use crate::parse::words;
+use pillars_parse::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasGenericParams, HasModuleItem, HasName};
 use ra_ap_syntax::{Edition, NodeOrToken, SourceFile, SyntaxKind, SyntaxToken};
 use std::collections::BTreeSet;
@@ -21,7 +22,7 @@ fn tokens(file: &SourceFile) -> Vec<SyntaxToken> {
 /// names that a format string captures do.
 pub fn named(file: &SourceFile) -> BTreeSet<String> {
     let mut tokens = tokens(file);
-    tokens.retain(|token| !token.kind().is_trivia());
+    tokens.retain(|token| !token.kind().is_blank());
     // Inside a macro call, `::` and `..` are two tokens each.
     let is_one = |at: Option<usize>, next: Option<usize>, kind| {
         let is = |at: Option<usize>| {
@@ -45,7 +46,7 @@ pub fn named(file: &SourceFile) -> BTreeSet<String> {
 
 /// The names after a `.` or a `::`, which may be methods of a trait.
 pub fn called_methods(file: &SourceFile) -> BTreeSet<String> {
-    let tokens = tokens(file).into_iter().filter(|token| !token.kind().is_trivia());
+    let tokens = tokens(file).into_iter().filter(|token| !token.kind().is_blank());
     let tokens: Vec<SyntaxToken> = tokens.collect();
     let is_called = |pair: &&[SyntaxToken]| {
         let signs = [SyntaxKind::DOT, SyntaxKind::COLON2, SyntaxKind::COLON];
@@ -129,7 +130,7 @@ pub fn alias(file: &SourceFile) -> Option<String> {
 /// The tokens of a text, joined by single spaces and without comments.
 pub fn plain(file: &SourceFile) -> String {
     let tokens = tokens(file);
-    let kept = tokens.iter().filter(|token| !token.kind().is_trivia());
+    let kept = tokens.iter().filter(|token| !token.kind().is_blank());
     kept.map(|token| token.text()).collect::<Vec<_>>().join(" ")
 }
 
@@ -143,7 +144,7 @@ pub fn form_of(file: &SourceFile) -> String {
         })
     };
     let tokens = tokens(file);
-    let kept = tokens.iter().filter(|token| !token.kind().is_trivia() && !is_said(token));
+    let kept = tokens.iter().filter(|token| !token.kind().is_blank() && !is_said(token));
     let text = kept.map(|token| token.text()).collect::<Vec<_>>().join(" ");
     // A trailing comma makes no difference.
     text.replace(", }", "}").replace(", )", ")").replace(" }", "}").replace(" )", ")")
