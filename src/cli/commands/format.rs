@@ -107,7 +107,7 @@ fn sources(text: &str) -> Option<Vec<Range<usize>>> {
         let is_it = |key: &Range<usize>| {
             serde_json::from_str::<String>(&text[key.clone()]).is_ok_and(|it| it == name)
         };
-        parts.chunks_exact(2).rfind(|pair| is_it(&pair[0])).map(|pair| pair[1].clone())
+        parts.as_chunks().0.iter().rfind(|[key, _]| is_it(key)).map(|[_, value]| value.clone())
     };
     let cells = field(text.find('{')?, "cells")?;
     parts(text, cells.start).iter().map(|cell| field(cell.start, "source")).collect()

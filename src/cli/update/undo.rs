@@ -115,7 +115,7 @@ impl Undo<'_> {
             folder.rename(&path, &backup.path(&format!("undone/{path}")))?;
             // This removes only empty folders. An update reads from its folders which kind of copy this is.
             let mut parents = Path::new(&path).ancestors().skip(1);
-            parents.all(|it| it != "" && std::fs::remove_dir(folder.root().join(it)).is_ok());
+            parents.all(|it| !it.is_empty() && std::fs::remove_dir(folder.root().join(it)).is_ok());
         }
         Ok(())
     }

@@ -166,8 +166,7 @@ impl Standard {
     /// The page of a type, a function, a macro, a keyword.
     pub fn page(&self, name: &str) -> Option<Media> {
         let name = name.trim_end_matches('!');
-        let keyword =
-            || Some(format!("keyword.{name}.html")).filter(|_| !name.contains([':', '/']));
+        let keyword = || (!name.contains([':', '/'])).then(|| format!("keyword.{name}.html"));
         let file = self.find(name).map(|item| item.file.clone()).or_else(keyword)?;
         let page = self.read(&file)?;
         let declared = between(&page, "item-decl\"><code>", "</code></pre>").map(text);

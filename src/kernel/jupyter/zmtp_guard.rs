@@ -37,7 +37,9 @@ pub enum Listener {
 
 /// Accepts connections and forwards them to the socket at `inner`; never returns.
 pub async fn serve(listener: Listener, name: &'static str, inner: PathBuf, names: Names) {
-    for number in 1.. {
+    let mut number = 0;
+    loop {
+        number += 1;
         let place = Place { name, inner: inner.clone(), names: names.clone(), number };
         let taken = match &listener {
             Listener::Tcp(listener) => listener.accept().await.map(|(stream, _)| {

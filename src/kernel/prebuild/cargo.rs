@@ -235,7 +235,9 @@ fn tree(
 
 fn cargo(root: &Path, toolchain: &Toolchain) -> Command {
     let mut command = Command::new(&toolchain.cargo);
-    command.current_dir(root).env("RUSTC", &toolchain.rustc).stdin(Stdio::null());
+    command.current_dir(root).stdin(Stdio::null());
+    // A build script watches `RUSTC`. Setting that would recompile all that the library shares with the program and the tests.
+    command.env_remove("RUSTC").env("CARGO_BUILD_RUSTC", &toolchain.rustc);
     command.env("CARGO_TERM_COLOR", "never").env("CARGO_TERM_PROGRESS_WHEN", "never");
     // Inherited flags would change the library without changing its fingerprint.
     for flags in [

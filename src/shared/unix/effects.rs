@@ -162,7 +162,7 @@ unsafe fn opens(path: usize, flags: usize) {
 unsafe fn reads(path: usize, aspect: Aspect) {
     // SAFETY: the caller passes null or a C string.
     let path = Path::new(OsStr::from_bytes(unsafe { text(path) }));
-    if path != "" && !path.starts_with("/proc") && !path.starts_with("/sys") {
+    if !path.is_empty() && !path.starts_with("/proc") && !path.starts_with("/sys") {
         report(Effect::Read(aspect, path));
     }
 }

@@ -50,7 +50,7 @@ impl Published {
             let (fit, step, at_once) = FITS[at];
             let [read_latency, write_latency, t] = columns[at];
             let (reads, writes) = (*reads, *writes);
-            let at_once = Some(at_once).filter(|_| [reads, writes] == [1, 1]);
+            let at_once = ([reads, writes] == [1, 1]).then_some(at_once);
             Self { fit, reads, writes, read_latency, write_latency, t, step, at_once }
         };
         (0..FITS.len()).flat_map(|at| TABLE.iter().map(move |row| line(at, row))).collect()

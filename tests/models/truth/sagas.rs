@@ -36,8 +36,8 @@ fn sagas_are_those_of_the_closed_form() {
         near("compensations", result.compensations, saga.mean_compensations());
         near("attempts", result.attempts, saga.mean_attempts());
         near("messages", result.messages, saga.mean_messages());
-        for step in 0..result.effects.len() {
-            near("effects", result.effects[step], saga.mean_effects(step));
+        for (step, effects) in result.effects.iter().enumerate() {
+            near("effects", *effects, saga.mean_effects(step));
         }
         assert_eq!((result.stuck.mean, result.doubled.mean), (0.0, 0.0));
     }
@@ -94,8 +94,8 @@ fn repeated_compensations_are_counted() {
     let saga = || payment().loss(0.1).delivery(Delivery::AtLeastOnce);
     for saga in [saga(), saga().undo_succeeds(0.5), saga().choreographed()] {
         let result = saga.simulate(Trials::runs(40_000).seed(7));
-        for step in 0..3 {
-            near("undoings", result.undoings[step], saga.mean_undoings(step));
+        for (step, undoings) in result.undoings.iter().enumerate() {
+            near("undoings", *undoings, saga.mean_undoings(step));
         }
         // The last step is never undone; what is undone has been done and may have been twice.
         assert_eq!(result.undoings[2].mean, 0.0);

@@ -113,7 +113,7 @@ mod tests {
             for _ in 0..2000 {
                 let (clock, steps) = (stream.below(count), [0; 2].map(|_| stream.below(10)));
                 let time = SimTime::at(0.1 * steps[0] as f64).after(steps[1] as f64 / 10.0);
-                tenths[clock] = Some(steps[0] + steps[1]).filter(|_| stream.below(4) > 0);
+                tenths[clock] = (stream.below(4) > 0).then_some(steps[0] + steps[1]);
                 clocks.set(clock, tenths[clock].map_or(SimTime::NEVER, |_| time));
 
                 let lowest_at = |time: &usize| tenths.iter().position(|it| *it == Some(*time));

@@ -28,8 +28,12 @@ pub fn mser5(observations: &[f64]) -> usize {
         "mser5: at least 20 observations are needed, but there are {}",
         observations.len()
     );
-    let fives: Vec<f64> =
-        observations.chunks_exact(FIVE).map(|five| five.iter().sum::<f64>() / 5.0).collect();
+    let fives: Vec<f64> = observations
+        .as_chunks::<FIVE>()
+        .0
+        .iter()
+        .map(|five| five.iter().sum::<f64>() / 5.0)
+        .collect();
     // Iterate backwards, so that the running sums cover everything from each candidate start to the end.
     let (mut sum, mut squares, mut best) = (0.0, 0.0, (f64::INFINITY, 0));
     for (start, value) in fives.iter().enumerate().rev() {

@@ -82,7 +82,7 @@ fn candidates(text: &str, given: Given) -> impl Iterator<Item = Dialect> {
     let has_single_quotes = memchr::memchr_iter(b'\'', text.as_bytes()).any(opens);
     let quotes: Vec<Option<u8>> = match given.quote {
         Some(quote) => vec![quote],
-        None => [b'"'].into_iter().chain(has_single_quotes.then_some(b'\'')).map(Some).collect(),
+        None => std::iter::once(b'"').chain(has_single_quotes.then_some(b'\'')).map(Some).collect(),
     };
     let escapes = move |quote: &Option<u8>| match given.backslash {
         Some(backslash) => vec![backslash],
