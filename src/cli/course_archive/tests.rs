@@ -162,7 +162,10 @@ fn a_false_size_does_not_get_past_the_limit() {
     let honest = zipped(&with_manifest(files(&[("a.csv", &"0".repeat(size as usize))])));
     let lying = replaced(honest.clone(), &size.to_le_bytes(), &10_u32.to_le_bytes());
     assert_ne!(honest, lying);
-    assert_refused(read_zip(&lying, Limits { unpacked: 1_000, ..LIMITS }), "MB together");
+    assert_refused(
+        read_zip(&lying, Limits { unpacked: 1_000, ..LIMITS }),
+        "larger than its declared",
+    );
 }
 
 #[test]

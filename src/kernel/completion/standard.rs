@@ -252,9 +252,8 @@ mod tests {
     use super::*;
 
     fn standard() -> Standard {
-        let rustc = std::process::Command::new("rustc").args(["--print", "sysroot"]).output();
-        let sysroot = String::from_utf8(rustc.unwrap().stdout).unwrap();
-        Standard::new(Some(PathBuf::from(sysroot.trim()).join("share/doc/rust/html/std")))
+        let toolchain = pillars_prebuild::Toolchain::find(env!("CARGO_MANIFEST_DIR").as_ref());
+        Standard::new(toolchain.unwrap().documentation())
     }
 
     #[test]

@@ -129,7 +129,7 @@ impl SessionState {
             // A type of the user's may be outdated before the variable is assigned.
             match it.type_name.contains('{') || !Definitions::crates_of(&it.type_name).is_empty() {
                 true => format!("let mut {name};"),
-                false => format!("let mut {name}: {};", it.written_type()),
+                false => format!("let mut {name}: {};", it.type_name),
             }
         });
         self.shadow(name);

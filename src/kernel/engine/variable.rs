@@ -57,12 +57,6 @@ impl Id {
 }
 
 impl Variable {
-    /// The type as source code. The never type `!` can only be written through an alias.
-    pub fn written_type(&self) -> String {
-        let parts = self.type_name.split("'!'").map(|it| it.replace('!', "::pillars::cell::Never"));
-        parts.collect::<Vec<_>>().join("'!'")
-    }
-
     /// Whether later programs must check the statements that made it.
     pub fn is_tied(&self) -> bool {
         self.nature != Nature::Plain

@@ -52,7 +52,7 @@ pub fn program(split: &Split, variables: &Variables, moved: &Moved, forget: &[St
     ));
     for (name, variable) in &used {
         let (mutable, type_name) =
-            (if variable.mutable { "mut " } else { "" }, variable.written_type());
+            (if variable.mutable { "mut " } else { "" }, &variable.type_name);
         line(&format!("let {mutable}{name} = ::pillars::cell::take::<{type_name}>({name:?});"));
     }
     line(&format!("let mut __kept = false;\n::pillars::cell::run(|| {{\n{STATEMENTS}"));

@@ -103,7 +103,7 @@ mod tests {
     const SOURCE: &str = r#"#![feature(no_core, lang_items, freeze_impls)] #![no_core]
         #[lang = "pointee_sized"] trait A {} #[lang = "meta_sized"] trait B: A {} #[lang = "sized"] trait C: B {}
         #[lang = "sync"] trait D {} impl D for u8 {} #[lang = "freeze"] trait F {} impl F for u8 {}
-        #[lang = "drop_in_place"] fn drop<T>(_: *mut T) {}
+        #[lang = "drop_glue"] fn drop<T>(_: &mut T) {}
         #[export_name = "pillars.static.1.ids::NEXT"] pub static mut NEXT: u8 = 1;
         pub static mut ZERO: u8 = 0;
         pub static FIXED: u8 = 1;"#;

@@ -5,9 +5,8 @@ use super::diagnostic::Diagnostic;
 /// The edition that is tried first.
 pub const NEW: &str = "2024";
 
-/// Deny-by-default lints that reject code which earlier compilers accepted.
-pub const OUTGROWN: [&str; 2] =
-    ["dependency-on-unit-never-type-fallback", "semicolon-in-expressions-from-macros"];
+/// A deny-by-default lint that rejects code which earlier compilers accepted.
+pub const OUTGROWN: &str = "semicolon-in-expressions-from-macros";
 
 /// Parts of rustc's messages about code that was valid in edition 2018: `Box<Error>`, the pattern `0...9`, and `panic!(text)`.
 const SIGNS_OF_2018: [&str; 3] = ["E0782", "E0783", "format argument must be a string literal"];

@@ -137,7 +137,7 @@ impl Compiler {
         let is_left = |lint: &&&str| !source.attributes().contains(&lint.replace('-', "_"));
         rustc.args(LINTS.iter().filter(is_left).map(|lint| format!("--force-warn={lint}")));
         rustc.args((!source.is_definitions).then(|| format!("--force-warn={UNUSED_MUT}")));
-        rustc.args(edition::OUTGROWN.iter().map(|lint| format!("--allow={lint}")));
+        rustc.arg(format!("--allow={}", edition::OUTGROWN));
         rustc.args(["-Coverflow-checks=yes", "-Cdebug-assertions=yes", "-Cpanic=unwind"]);
         rustc.arg(format!("-Copt-level={}", source.level));
         if source.level == 0 && !source.wants_types && !source.text.contains(DIAGNOSTICS_HEADER) {
@@ -173,7 +173,7 @@ mod tests {
     fn rustc_knows_the_lints() {
         let output = Command::new("rustc").args(["-W", "help"]).output().unwrap();
         let known = String::from_utf8(output.stdout).unwrap();
-        for lint in LINTS.iter().chain(&edition::OUTGROWN) {
+        for lint in LINTS.iter().chain([&edition::OUTGROWN]) {
             assert!(known.split_whitespace().any(|word| word == *lint), "{lint}");
         }
     }

@@ -193,8 +193,8 @@ pub fn advice(diagnostic: &Diagnostic, may_guess: bool) -> Option<String> {
                  and run the cell that defines the function again"
             ));
         }
-        "E0423" if says("found builtin type") => NO_CALL,
-        "E0423" if !says("found module") => return None,
+        "E0423" if says("a builtin type named") => NO_CALL,
+        "E0423" if !says("a module named") => return None,
         "E0405" | "E0412" | "E0422" | "E0423" | "E0425" | "E0433" => {
             let name = message.split('`').nth(1)?;
             let mut lines = parts(diagnostic);

@@ -106,16 +106,6 @@ pub mod cell {
         pillars_resident(TypeId::of::<T>(), &mut leak).downcast_ref().unwrap()
     }
 
-    pub trait Returns {
-        type Output;
-    }
-
-    impl<T> Returns for fn() -> T {
-        type Output = T;
-    }
-
-    pub type Never = <fn() -> ! as Returns>::Output;
-
     /// Shows the last expression. There is no `Rich` here, because a cell with such values needs the real library.
     pub mod show {
         use super::{Debug, pillars_show, pillars_shown};

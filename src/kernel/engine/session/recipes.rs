@@ -83,7 +83,7 @@ fn pin(variable: &Variable) -> Option<Step> {
         word if DEFAULTS.contains(&word) => part.replace(word, "_"),
         _ => part.to_owned(),
     };
-    let open: String = variable.written_type().split_inclusive(is_end).map(open).collect();
+    let open: String = variable.type_name.split_inclusive(is_end).map(open).collect();
     let line = format!("if false {{ loop {{}}; let _: *const ({open}) = &raw const {name}; }}");
     let statement = Statement { uses: [name.clone()].into(), is_pure: true, ..Default::default() };
     Some(Step { statement, chunks: vec![Chunk::Generated(line)], is_hint: true })

@@ -108,7 +108,7 @@ impl<'a> Writer<'a> {
             let never_ends = self.facts.never_ends == Some(true) && matches!(role, Role::Step(_));
             // In an error message, a bracket around the expression would make the compiler propose changes behind it.
             let around = matches!(chunk, Chunk::Shown(..)).then_some(match self.as_written {
-                _ if never_ends => ("let _: ::pillars::cell::Never = (", ");"),
+                _ if never_ends => ("let _: ! = (", ");"),
                 true => ("(&(&::pillars::it!(", SHOWN),
                 false => ("(&(&(", SHOWN),
             });
@@ -202,7 +202,7 @@ impl<'a> Writer<'a> {
                 "unsafe {{ if false {{ loop {{}}; __type_{}.read() }} else {{ {CELL}::{by}_inferred({name:?}) }} }}",
                 plain(name)
             ),
-            false => format!("unsafe {{ {CELL}::{by}::<{}>({name:?}) }}", variable.written_type()),
+            false => format!("unsafe {{ {CELL}::{by}::<{}>({name:?}) }}", variable.type_name),
         }
     }
 
@@ -219,7 +219,7 @@ impl<'a> Writer<'a> {
         {
             let mutable = variable.mutable || !variable.holes.is_empty();
             let head = Variable { mutable, ..variable.clone() }.declaration();
-            let text = format!("{head} = {CELL}::any::<{}>();", variable.written_type());
+            let text = format!("{head} = {CELL}::any::<{}>();", variable.type_name);
             let is_static = !layout.is_tied(variable) && may_borrow(&variable.type_name);
             let text = if is_static { text + &owned(&variable.id.name) } else { text };
             lines.push((variable.id.at, None, vec![Chunk::Generated(text)]));

@@ -7,7 +7,7 @@ use crate::ask::ask;
 use crate::{display, fault};
 use pillars_ipc::Answer;
 use pillars_models::tools::interrupt;
-use std::ffi::c_int;
+use std::ffi::{c_int, c_void};
 use std::sync::{Mutex, PoisonError};
 
 /// The part of the user's answers that has not been read yet.
@@ -18,7 +18,8 @@ static REST: Mutex<Vec<u8>> = Mutex::new(Vec::new());
 /// # Safety
 /// As for read(2): it writes up to `length` bytes from `buffer` on.
 #[unsafe(no_mangle)]
-pub unsafe extern "C" fn read(file: c_int, buffer: *mut u8, length: usize) -> isize {
+pub unsafe extern "C" fn read(file: c_int, buffer: *mut c_void, length: usize) -> isize {
+    let buffer = buffer.cast::<u8>();
     if file != 0 || length == 0 || !display::in_a_cell() {
         // SAFETY: as the caller promises.
         return unsafe { pillars_unix::read(file, buffer, length) };

@@ -203,7 +203,7 @@ impl Notebook {
         let is_lasting =
             |it: &&Variable| !it.is_tied() && Definitions::crates_of(&it.type_name).is_empty();
         let variables = keys.filter_map(|key| self.settled(key)).filter(is_lasting);
-        variables.map(|it| (it.id.name.clone(), it.written_type())).collect()
+        variables.map(|it| (it.id.name.clone(), it.type_name.clone())).collect()
     }
 
     /// Ends the settlements of a cell's variables that do not hold for the values which the cell has now `bound`.

@@ -8,7 +8,6 @@ mod store;
 pub mod told;
 mod variables;
 
-pub use generated::{Never, Returns};
 pub use store::forget;
 pub use variables::*;
 
