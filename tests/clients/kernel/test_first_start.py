@@ -40,7 +40,7 @@ case "$*" in
 *pillars-polars*) echo $$ > "{folder}/new" && mv "{folder}/new" "{folder}/polars"; exec sleep 1000 ;;
 rustc*) touch "{folder}/building"; while [ -e "{folder}/hold" ]; do sleep 0.1; done ;;
 esac
-RUSTC="{real}/bin/rustc" exec "{real}/bin/cargo" "$@"
+CARGO_BUILD_RUSTC="{real}/bin/rustc" exec "{real}/bin/cargo" "$@"
 """
 
 
