@@ -252,7 +252,9 @@ fn the_engine_knows_the_names_that_only_polars_has() {
         fs::read_to_string(NAMES).unwrap().lines().map(str::to_owned).collect();
     let is_update = std::env::var_os("UPDATE_NAMES").is_some();
     let asked = if is_update { words_of_polars() } else { kept.clone() };
+    // Our prelude also has the names that are ambiguous in that of polars.
     let mut names = of_polars("pillars::polars::prelude", &asked);
+    names.extend(of_polars("pillars::prelude", &asked));
     for other in ["std::prelude::rust_2024", "pillars::prelude"] {
         let taken = resolved(&library, &library.file(), library.dir(), other, &names);
         names.retain(|name| !taken.contains(name));
