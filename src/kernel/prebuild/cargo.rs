@@ -239,13 +239,17 @@ fn cargo(root: &Path, toolchain: &Toolchain) -> Command {
     // A build script watches `RUSTC`. Setting that would recompile all that the library shares with the program and the tests.
     command.env_remove("RUSTC").env("CARGO_BUILD_RUSTC", &toolchain.rustc);
     command.env("CARGO_TERM_COLOR", "never").env("CARGO_TERM_PROGRESS_WHEN", "never");
-    // Inherited flags would change the library without changing its fingerprint.
+    // Inherited flags would change the library without changing its fingerprint. Where `CI` or `TF_BUILD` is set, cargo
+    // compiles nothing incrementally, and each cell would then compile the code that drops the library's values.
     for flags in [
         "RUSTFLAGS",
         "CARGO_ENCODED_RUSTFLAGS",
         "CARGO_BUILD_RUSTFLAGS",
         "CARGO_BUILD_TARGET",
+        "CARGO_BUILD_INCREMENTAL",
         "CARGO_INCREMENTAL",
+        "CI",
+        "TF_BUILD",
     ] {
         command.env_remove(flags);
     }
