@@ -10,7 +10,11 @@ use ra_ap_syntax::{SyntaxElement, SyntaxKind, SyntaxNode, TextRange, TextSize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-const TICK: &str = "::pillars::cell::tick();";
+const TICK: &str = "::pillars::cell::tick_inline();";
+
+/// The tick of a function that calls itself. The optimiser turns such a function into a loop, and with an inline tick it
+/// would look up the thread's counter in every call, even outside handlers.
+const RECURSIVE_TICK: &str = "::pillars::cell::tick();";
 
 /// The edits for a cell: ticks in its loops, functions and closures, and `pub` before its definitions.
 pub fn edits(body: &ast::StmtList) -> Edits {
@@ -143,7 +147,8 @@ fn tick(node: &SyntaxNode, edits: &mut Edits) {
             && !node.ancestors().any(is_allocator)
             && body.attrs().next().is_none()
         {
-            edits.behind(brace.text_range().end(), TICK);
+            let tick = if calls_itself(node) { RECURSIVE_TICK } else { TICK };
+            edits.behind(brace.text_range().end(), tick);
         }
     } else if let Some(closure) = ast::ClosureExpr::cast(node.clone())
         && let Some(body) = closure.body()
@@ -162,6 +167,17 @@ fn tick(node: &SyntaxNode, edits: &mut Edits) {
             }
         }
     }
+}
+
+/// Whether this node is a function that calls a function of its own name, or such a method of `self`.
+fn calls_itself(node: &SyntaxNode) -> bool {
+    let Some(name) = ast::Fn::cast(node.clone()).and_then(|it| it.name()) else { return false };
+    let callees = [name.to_string(), format!("Self::{name}"), format!("self.{name}")];
+    let lists = node.descendants().filter(|it| it.kind() == SyntaxKind::ARG_LIST);
+    lists.filter_map(|list| Some((list.parent()?.text(), list.text().len()))).any(|(call, list)| {
+        let callee = call.slice(..call.len() - list);
+        callees.iter().any(|it| callee == it.as_str())
+    })
 }
 
 fn is_plain(block: &ast::BlockExpr) -> bool {
@@ -416,8 +432,11 @@ mod tests {
             ("let a = [0; { loop {} }];", "let a = [0; { loop {} }];"),
             ("unsafe extern \"C\" fn f() { }", "pub unsafe extern \"C\" fn f() { }"),
             ("fn broken( {", "fn broken( {"),
+            ("fn f() { g(); a.f() }", "pub fn f() {@ g(); a.f() }"),
+            ("fn f() { loop { f() } }", "pub fn f() {% loop {@ f() } }"),
         ] {
-            assert_eq!(instrument(code), expected.replace('@', TICK), "{code}");
+            let expected = expected.replace('@', TICK).replace('%', RECURSIVE_TICK);
+            assert_eq!(instrument(code), expected, "{code}");
         }
     }
 

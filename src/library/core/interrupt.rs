@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The bit of [`ATTENTION`] that stands for an interrupt.
-const RAISED: u32 = 1;
+const RAISED: i64 = i64::MIN;
 
 /// Whether an interrupt has ended a computation.
 static MET: AtomicBool = AtomicBool::new(false);
@@ -52,12 +52,6 @@ pub fn clear() {
     ATTENTION.fetch_and(!RAISED, Ordering::Relaxed);
 }
 
-/// Waits for 20 ms. It exists for earlier notebooks; handlers are watched without it.
-#[doc(hidden)]
-pub fn watch_handlers() {
-    std::thread::sleep(std::time::Duration::from_millis(20));
-}
-
 /// Ends the cell here if the user has interrupted it. Long loops call it regularly; it costs one
 /// relaxed load.
 #[inline(always)]
@@ -70,9 +64,26 @@ pub fn tick() {
 #[cold]
 #[inline(never)]
 fn attend() {
-    let has_ticks_left = watchdog::count();
-    if !has_ticks_left || is_raised() {
-        stop(has_ticks_left);
+    tick_inline();
+}
+
+/// The same as [`tick`], but without a call while handlers are watched. The optimiser looks up the thread's counter once
+/// before a loop, so a tick in a handler costs little more than one outside.
+#[doc(hidden)]
+#[inline(always)]
+pub fn tick_inline() {
+    let attention = ATTENTION.load(Ordering::Relaxed);
+    if attention != 0 {
+        count(attention);
+    }
+}
+
+/// Code that is not optimised calls this function instead of repeating it for each tick.
+#[inline]
+fn count(attention: i64) {
+    let left = watchdog::count();
+    if (left | attention) < 0 {
+        stop(left >= 0);
     }
 }
 

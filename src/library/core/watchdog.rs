@@ -1,14 +1,13 @@
 //! Stops a handler that loops for ever.
 //!
-//! The loops and functions of a cell call `interrupt::tick`, which normally only loads a flag. While a [`Watch`] exists,
+//! The loops and functions of a cell take a *tick* of `interrupt`, which normally only loads a flag. While a [`Watch`] exists,
 //! every tick is counted. So whether a handler is stopped depends neither on the machine nor on optimisation.
 
 use std::cell::Cell;
-use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 
-/// Ticks take their slow path unless this is 0. The lowest bit is an interrupt, and the others count the watches.
-pub(super) static ATTENTION: AtomicU32 = AtomicU32::new(0);
-const WATCH: u32 = 2;
+/// Ticks are counted unless this is 0. The sign bit is an interrupt, and the other bits count the watches.
+pub(super) static ATTENTION: AtomicI64 = AtomicI64::new(0);
 
 /// The ticks that a handler may take.
 const MOST: i64 = 5_000_000;
@@ -27,14 +26,14 @@ pub struct Watch(());
 
 impl Watch {
     pub fn begin() -> Self {
-        ATTENTION.fetch_add(WATCH, Relaxed);
+        ATTENTION.fetch_add(1, Relaxed);
         Self(())
     }
 }
 
 impl Drop for Watch {
     fn drop(&mut self) {
-        ATTENTION.fetch_sub(WATCH, Relaxed);
+        ATTENTION.fetch_sub(1, Relaxed);
     }
 }
 
@@ -52,10 +51,12 @@ pub fn watched<T>(handler: impl FnOnce() -> T) -> T {
     handler()
 }
 
-/// Counts a tick, and returns whether the thread may go on.
+/// Counts a tick, and returns how many the thread has left. The result is negative if this was one too many.
 #[inline(always)]
-pub(super) fn count() -> bool {
-    LEFT.with(|left| left.replace(left.get() - 1) > 0)
+pub(super) fn count() -> i64 {
+    let left = LEFT.get().wrapping_sub(1);
+    LEFT.set(left);
+    left
 }
 
 #[cfg(test)]
@@ -65,7 +66,8 @@ mod tests {
     #[test]
     fn a_handler_is_stopped_at_exactly_one_tick_too_many() {
         let _watch = Watch::begin();
-        let ticks = |count: i64| (0..count).for_each(|_| crate::interrupt::tick());
+        let kinds = [crate::interrupt::tick, crate::interrupt::tick_inline];
+        let ticks = |count: i64| (0..count).for_each(|nth| kinds[nth as usize % 2]());
         watched(|| ticks(MOST));
         let stopped = std::panic::catch_unwind(|| watched(|| ticks(MOST + 1))).unwrap_err();
         assert_eq!(stopped.downcast_ref::<String>().unwrap(), ENDLESS);

@@ -79,6 +79,8 @@ pub mod cell {
         pillars_tick();
     }
 
+    pub use tick as tick_inline;
+
     pub mod provenance {
         pub enum Scope {
             Block,

@@ -23,7 +23,7 @@ use std::sync::Once;
 use std::task::{Context, Poll};
 
 pub use pillars_models::tools::doubt::provenance;
-pub use pillars_models::tools::interrupt::tick;
+pub use pillars_models::tools::interrupt::{tick, tick_inline};
 
 /// An error that the user's code returned by `?`: its text, and where it happened.
 pub struct Failure {
