@@ -65,8 +65,8 @@ pub use crate::stores::{
 };
 pub use crate::table::{CsvFile, LogFile, ReadTable as _, Table};
 pub use crate::tools::actor::{
-    Actor, Committed, Context, NoClients, Payload, Property, Replay, States, System, Transaction,
-    TransactionSpec,
+    Actor, Committed, Context, Log, NoClients, Payload, Property, Replay, States, System,
+    Transaction, TransactionSpec,
 };
 pub use crate::tools::cluster::{
     LogEntry, Measured, Outcome, Request, Scenario, ScenarioResults, Setting, SpaceTime, Workload,

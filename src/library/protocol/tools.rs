@@ -7,7 +7,9 @@ pub mod actor {
     //! guarantees into a [`System`]. That one text can be simulated, fuzzed, model checked, played by hand
     //! and run in real processes.
 
-    pub use crate::actor::{Actor, Context, Delay, NoClients, Payload, Property, Service, States};
+    pub use crate::actor::{
+        Actor, Context, Delay, Log, NoClients, Payload, Prefix, Property, Service, States,
+    };
     pub use crate::check::{Bounds, Coverage, ModelCheck, SearchEnd, StateSearch};
     pub use crate::cluster::NodeView;
     pub use crate::fuzz::Fuzzed;

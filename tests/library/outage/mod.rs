@@ -285,15 +285,10 @@ fn a_search_that_cannot_judge_gives_no_tick() {
 }
 
 #[test]
-fn a_broken_invariant_gives_no_tick() {
-    let at_once = server().invariant("nothing <b>works</b>", |nodes| nodes.answered() == 0);
-    let search = at_once.find_outage(&one_queue(0.5, 30.0), 1);
-    decides_nothing(&search, "Even without a fault, a run breaks “nothing <b>works</b>”");
-    assert!(!search.bundle().text("text/html").unwrap().contains("<b>works"));
-
-    let after_a_fault = systems::with_short_queue(clerk());
-    let scenario = Scenario::nodes(1).arrivals(Arrivals::poisson(0.5)).reads(1.0).timeout(30.0);
-    decides_nothing(&after_a_fault.find_outage(&scenario, 1), "a run breaks “the queue is short”");
+fn the_search_evaluates_no_invariant() {
+    let watched = server().invariant("nothing works", |_| panic!("the invariant was evaluated"));
+    let [with, without] = [watched, server()].map(|it| it.find_outage(&one_queue(0.5, 30.0), 1));
+    assert_eq!(with.bundle().data, without.bundle().data);
 }
 
 #[test]

@@ -260,10 +260,3 @@ pub fn half_load() -> Scenario {
         .retries(Backoff::constant(1.0, 3))
         .failover()
 }
-
-/// A clerk whose invariant only a fault can break.
-pub fn with_short_queue(clerk: System<RegisterSpec>) -> System<RegisterSpec> {
-    clerk.invariant("the queue is short", |nodes| {
-        nodes.of::<Clerk>().all(|it| it.waiting.len() < 60)
-    })
-}

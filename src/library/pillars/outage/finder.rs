@@ -64,8 +64,8 @@ pub trait FindOutage {
     /// and from the system's timers. The scenario's `until` and `seed` are not used. To choose the lengths
     /// yourself, use [`FindOutage::outage_finder`]. The same seed gives the same result.
     ///
-    /// A run that breaks an invariant of the system cannot be judged, and the result says so. The search
-    /// checks neither linearizability nor the actors' own `properties`; that is the job of `fuzz`.
+    /// A run in which a node panics cannot be judged, and the result says so. The search checks neither
+    /// linearizability, nor the system's invariants, nor the actors' own `properties`; that is the job of `fuzz`.
     ///
     /// # Panics
     /// If the scenario has faults, changes of load or another number of nodes, or if the system has no clients.

@@ -38,6 +38,7 @@ const TIMERS: usize = 10_000;
 
 struct Simulated<'a> {
     is_loaded: bool,
+    is_watched: bool,
     /// Whether nodes learn that requests have expired. In the fuzzer's runs they do not, because a replay has no
     /// timeouts of clients, and because `answers_every_call` holds however long a client has to wait.
     shows_expiry: bool,
@@ -85,6 +86,7 @@ pub(crate) fn simulate<'a>(
         broken_step: None,
         has_handled: false,
         started: 0,
+        is_watched: plan.scenario.is_watched,
         is_loaded: plan.scenario.can_flood(),
         shows_expiry: !plan.scenario.is_caught || observer.is_some(),
         answered: 0,
@@ -195,7 +197,8 @@ impl Nodes for Simulated<'_> {
             if let Some(observer) = &mut self.observer {
                 observer.before(node, &self.nodes[node], &event);
             }
-            let before = self.design.before_step(&self.nodes[node], &event);
+            let copy = || self.design.before_step(&self.nodes[node], &event);
+            let before = self.is_watched.then(copy).flatten();
             let held = self.nodes[node].held.len();
             self.nodes[node].run(event, around, &mut self.outputs);
             self.waiting_syncs[node].add(self.nodes[node].held.range(held..));

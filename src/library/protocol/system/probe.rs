@@ -108,7 +108,8 @@ impl<O: Service> System<O> {
         let design = &self.design;
         let scenario =
             scenario.clone().roles(design.roles.sizes()).listing(self.lists_calls).packing();
-        let scenario = scenario.ordered(design.fuzzer.is_ordered()).without_ending(steps).caught();
+        let scenario = scenario.ordered(design.fuzzer.is_ordered()).without_ending(steps);
+        let scenario = scenario.caught().unwatched();
         if scenario.troubled().is_none() {
             scenario.check_use::<O>();
         }
