@@ -192,8 +192,80 @@ fn a_question_without_an_answer_gets_the_reason() {
     let endless = birth_and_death(3, 1.0, |_| 1.0);
     assert_eq!(endless.time_to_absorption(), Err(ChainError::NoAbsorbingState));
 
-    let cube = MarkovChain::continuous(0, |n: u32| (0..15).map(|k| (n ^ 1 << k, 1.0)).collect());
-    assert_eq!(cube.stationary(), Err(ChainError::TooLarge));
+    // One machine changes so rarely that a wrong share of its two states would leave every state almost in balance.
+    let rates = |machine| if machine == 0 { (1e-13, 3e-13) } else { (0.5, 1.0) };
+    assert_eq!(machines(15, rates).stationary(), Err(ChainError::TooLarge));
+}
+
+/// Independent machines, each with its rates of failure and of repair. A state has a bit for each machine that is down.
+fn machines(count: u32, rates: impl Fn(u32) -> (f64, f64)) -> MarkovChain<u32> {
+    let rate = |down: u32, at| if down >> at & 1 == 1 { rates(at).1 } else { rates(at).0 };
+    MarkovChain::continuous(0, |down| {
+        (0..count).map(|at| (down ^ 1 << at, rate(down, at))).collect()
+    })
+}
+
+#[test]
+fn iteration_gives_even_the_rarest_states_of_many_machines_their_digits() {
+    let all: [fn(u32) -> (f64, f64); 3] = [
+        |machine| (0.01 * f64::from(machine + 1), 1.0),
+        |machine| (1e-20, 1.0 + f64::from(machine)),
+        |machine| (10f64.powi(machine as i32 % 4), 0.3),
+    ];
+    for rates in all {
+        let found = machines(14, rates).stationary().unwrap();
+        for down in 0..1 << 14 {
+            let share = |at| {
+                let (failure, repair) = rates(at);
+                (if down >> at & 1 == 1 { failure } else { repair }) / (failure + repair)
+            };
+            assert_near(found.probability(down), (0..14).map(share).product(), 1e-8);
+        }
+    }
+}
+
+#[test]
+fn iteration_agrees_with_the_product_form_of_a_closed_network() {
+    for services in [[1.0, 1.1, 1.2, 1.3], [50.0, 1.0, 3.0, 0.2]] {
+        let ring = MarkovChain::continuous([60_u8, 0, 0, 0], |queues| {
+            let serve = |at: usize| {
+                let mut next = queues;
+                next[at] -= 1;
+                next[(at + 1) % 4] += 1;
+                (next, services[at])
+            };
+            (0..4).filter(|at| queues[*at] > 0).map(serve).collect()
+        });
+        let weight = |queues: &[u8; 4]| -> f64 {
+            queues
+                .iter()
+                .zip(services)
+                .map(|(jobs, rate)| f64::powi(rate, -i32::from(*jobs)))
+                .product()
+        };
+        let total: f64 = ring.states().iter().map(weight).sum();
+        let found = ring.stationary().unwrap();
+        for queues in ring.states().iter() {
+            assert_near(found.probability(*queues), weight(queues) / total, 1e-8);
+        }
+    }
+}
+
+#[test]
+fn iteration_finds_the_time_until_a_rare_event() {
+    let by_count = birth_and_death_of_machines(15);
+    for down in [3, 9, 15] {
+        let found = machines(15, |_| (0.02, 1.0)).time_until(|it| it.count_ones() == down);
+        assert_near(found.unwrap(), by_count.time_until(|it| it == down).unwrap(), 1e-7);
+    }
+}
+
+/// The same machines, of which only the number that are down is known.
+fn birth_and_death_of_machines(count: u32) -> MarkovChain<u32> {
+    MarkovChain::continuous(0, |down| {
+        let failure = (down < count).then(|| (down + 1, 0.02 * f64::from(count - down)));
+        failure.into_iter().chain((down > 0).then(|| (down - 1, f64::from(down)))).collect()
+    })
 }
 
 #[test]

@@ -1,15 +1,20 @@
 //! The balance equations of an irreducible chain, by the elimination of Grassmann, Taksar and Heyman
-//! (1985).
+//! (1985), or by iteration where elimination would be too costly.
 //!
 //! A state is eliminated by passing each transition into it on to the states that follow it. The total
 //! rate out of a state is summed from its transitions, where Gaussian elimination would subtract.
 
 use super::error::ChainError;
-use super::ordering::Plan;
+use super::iteration;
+use super::ordering::{MOST_STEPS, Plan};
 use super::rows::{Row, renumbered};
 use super::wide::Wide;
 use pillars_core::interrupt::tick;
 use std::ops::{Add, Div, Mul, Range};
+
+/// Elimination is tried first if it takes few multiplications, or fewer for each transition than iteration usually costs.
+const FEW_STEPS: u64 = 200_000_000;
+const STEPS_OF_ITERATION: u64 = 10_000;
 
 /// The numbers with which states are eliminated.
 trait Rate: Copy + PartialEq + From<f64> + Into<Wide> + Add<Output = Self>
@@ -35,16 +40,25 @@ impl Rate for Wide {
 /// The stationary distribution, up to a factor. Transitions from a state to itself have no effect, so
 /// the rows may hold rates or probabilities.
 pub fn solve(rows: &[Row]) -> Result<Vec<Wide>, ChainError> {
-    let plan = Plan::of(rows)?;
+    let by_elimination = |most_steps| Some(eliminated(rows, &Plan::within(rows, most_steps)?));
+    let transitions = rows.iter().map(Vec::len).sum::<usize>() as u64;
+    let cheap = (transitions * STEPS_OF_ITERATION).clamp(FEW_STEPS, MOST_STEPS);
+    by_elimination(cheap)
+        .or_else(|| iteration::solve(rows))
+        .or_else(|| by_elimination(MOST_STEPS))
+        .ok_or(ChainError::TooLarge)
+}
+
+fn eliminated(rows: &[Row], plan: &Plan) -> Vec<Wide> {
     let rows = renumbered(rows, &plan.order);
     // The probabilities of a long queue span more than the range of `f64`, which is faster.
-    let solved = eliminate::<f64>(&rows, &plan).or_else(|| eliminate::<Wide>(&rows, &plan));
+    let solved = eliminate::<f64>(&rows, plan).or_else(|| eliminate::<Wide>(&rows, plan));
 
     let mut weights = vec![Wide::ZERO; rows.len()];
     for (state, weight) in plan.order.iter().zip(solved.into_iter().flatten()) {
         weights[*state] = weight;
     }
-    Ok(weights)
+    weights
 }
 
 /// Eliminates the states in the order of their numbers. Gives up if a number leaves the safe range.

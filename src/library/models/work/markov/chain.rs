@@ -35,12 +35,13 @@ use std::hash::{Hash, Hasher};
 /// that can be reached from the first: at most 200,000, with at most 10 million transitions
 /// and 250 MB of data.
 ///
-/// The solver is the elimination of Grassmann, Taksar and Heyman (1985). It subtracts nothing, so
-/// even tiny probabilities keep their digits, however much the rates differ.
+/// Most chains are solved by the elimination of Grassmann, Taksar and Heyman (1985). It subtracts nothing, so
+/// even tiny probabilities keep their digits, however much the rates differ. Elimination is too costly for a large
+/// chain with three or more dimensions, which is solved by iteration instead. That result is returned only if
+/// every probability, however small, is proved to have seven correct digits. The proof can fail if the chain
+/// takes many millions of transitions to get from one group of its states to another, and the error then says so.
 ///
-/// Each field of a state counts as at least 8 bytes towards the limit on data. A smaller chain can also
-/// be too large to solve if most of its states are only a few steps apart, as in a cube of 15
-/// dimensions, and the error says so.
+/// Each field of a state counts as at least 8 bytes towards the limit on data.
 #[derive(Clone, Debug)]
 pub struct MarkovChain<S> {
     states: Vec<S>,

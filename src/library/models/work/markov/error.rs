@@ -18,7 +18,7 @@ pub enum ChainError {
     NeverArrives(String),
     /// The mean time is finite, but beyond the range of `f64`.
     Overflow,
-    /// The elimination would take too much time or memory.
+    /// Elimination would take too much time or memory, and iteration is not accurate enough.
     TooLarge,
     /// The chain makes too many transitions in the given time.
     TooLong,
@@ -55,9 +55,9 @@ impl fmt::Display for ChainError {
             ),
             Self::TooLarge => write!(
                 f,
-                "the chain is too large to solve, because eliminating its states would link more \
-                 than 20 million pairs of them or take 20 billion steps; truncate it earlier, or \
-                 simulate it"
+                "the chain is too large to solve by elimination, and iteration cannot guarantee seven \
+                 digits, which happens if some of its states are very hard to reach from others; \
+                 truncate it earlier, or merge states that behave alike"
             ),
             Self::TooLong => write!(
                 f,

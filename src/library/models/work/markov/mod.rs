@@ -1,9 +1,11 @@
 //! Finite Markov chains of your own, in discrete or continuous time.
 
 mod balance;
+mod bicgstab;
 mod chain;
 mod distribution;
 mod error;
+mod iteration;
 mod ordering;
 mod rows;
 mod transient;

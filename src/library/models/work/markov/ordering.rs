@@ -4,7 +4,6 @@
 //! Eliminating a state links all its neighbours with each other. They are kept as one *clique* and not
 //! as pairs, and the state with the fewest neighbours goes next.
 
-use super::error::ChainError;
 use super::rows::Row;
 use pillars_core::interrupt::tick;
 use std::mem::take;
@@ -12,7 +11,7 @@ use std::ops::Range;
 
 /// The limits on the linked pairs of states, and on the multiplications that the elimination takes.
 const MOST_LINKS: usize = 20_000_000;
-const MOST_STEPS: u64 = 20_000_000_000;
+pub const MOST_STEPS: u64 = 20_000_000_000;
 
 /// The order of elimination, and the links that it leaves. These name a state by its place in the order.
 pub struct Plan {
@@ -24,7 +23,8 @@ pub struct Plan {
 }
 
 impl Plan {
-    pub fn of(rows: &[Row]) -> Result<Self, ChainError> {
+    /// The plan, unless its elimination would take more multiplications than these, or too much memory.
+    pub fn within(rows: &[Row], most_steps: u64) -> Option<Self> {
         let mut graph = Graph::new(rows);
         let (mut order, mut cliques) = (vec![], vec![]);
         let (mut links, mut steps) = (0, 0);
@@ -36,8 +36,8 @@ impl Plan {
                 let clique = [&group[place + 1..], neighbours].concat();
                 links += clique.len();
                 steps += (clique.len() as u64).pow(2);
-                if links > MOST_LINKS || steps > MOST_STEPS {
-                    return Err(ChainError::TooLarge);
+                if links > MOST_LINKS || steps > most_steps {
+                    return None;
                 }
                 order.push(*state as usize);
                 cliques.push(clique);
@@ -63,7 +63,7 @@ impl Plan {
                 }
             }
         }
-        Ok(Self { order, later, earlier })
+        Some(Self { order, later, earlier })
     }
 }
 
