@@ -27,6 +27,8 @@ mod words;
 
 // The animations and the space-time diagrams in `pillars::chart` are drawn with these.
 #[doc(hidden)]
+pub mod dashes;
+#[doc(hidden)]
 pub mod diagram;
 #[doc(hidden)]
 pub mod draw;
@@ -52,6 +54,8 @@ pub mod shapes;
 pub mod sharing;
 #[doc(hidden)]
 pub mod text;
+#[doc(hidden)]
+pub mod thinning;
 #[doc(hidden)]
 pub mod timeline;
 #[doc(hidden)]

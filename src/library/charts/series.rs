@@ -7,10 +7,9 @@ use super::placing::{Area, Dot, Places, side_by_side};
 use super::scale::{Scale, off_scale};
 use super::tips::{Tip, Tips};
 use super::values::{self, Bar};
-use super::{Chart, Kind, Point, Series, infinite, periods, shapes};
+use super::{Chart, Kind, Point, Series, dashes, infinite, periods, shapes, thinning};
 use pillars_core::number::{label, thousands};
 use plotters::coord::Shift;
-use plotters::element::DashedPathElement;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
@@ -49,26 +48,29 @@ pub fn draw<DB: Canvas>(
         period.draw(area, &inside, pixel)?;
     }
     for (series, look) in chart.series.iter().zip(&looks) {
-        // A bitmap would show an area without height as a line.
-        let (colour, parts) = match series.kind {
-            Kind::Band => (look.colour.mix(0.25), vec![&series.points[..]]),
-            Kind::Area(colour) => {
-                // A stretch without height would still be drawn as a line.
-                let has_area = |one: &Point, next: &Point| {
-                    let flat = [one, next].iter().filter(|it| it.bar == 0.0).count();
-                    flat == 0 || flat == 1 && one.x != next.x
-                };
-                (
-                    colour.into(),
-                    series.points.chunk_by(has_area).filter(|it| it.len() > 1).collect(),
-                )
-            }
+        let colour = match series.kind {
+            Kind::Band => look.colour.mix(0.25),
+            Kind::Area(colour) => colour.into(),
             _ => continue,
         };
-        for points in parts.into_iter().filter(|points| !points.is_empty()) {
-            let side =
-                |sign: f64| points.iter().map(|point| place(point, sign * point.bar)).collect();
-            shapes::band(area, &inside, [1.0, -1.0].map(side), colour)?;
+        let sides = |points: &[Point]| {
+            let side = |sign: f64| points.iter().map(|it| place(it, sign * it.bar)).collect();
+            [1.0, -1.0].map(side)
+        };
+        let edges: [Vec<_>; 2] = sides(&series.points);
+        let mut kept = edges.map(|edge| thinning::visible(&edge, chart.size.0)).concat();
+        kept.sort_unstable();
+        kept.dedup();
+        let points = Vec::from_iter(kept.into_iter().map(|at| series.points[at]));
+
+        // A bitmap would show a stretch of an area without height as a line.
+        let is_band = series.kind == Kind::Band;
+        let has_area = |one: &Point, next: &Point| {
+            let flat = [one, next].iter().filter(|it| it.bar == 0.0).count();
+            is_band || flat == 0 || flat == 1 && one.x != next.x
+        };
+        for part in points.chunk_by(has_area).filter(|part| is_band || part.len() > 1) {
+            shapes::band(area, &inside, sides(part), colour)?;
         }
     }
     super::areas::name_areas(area, chart, &inside, &place)?;
@@ -106,9 +108,8 @@ pub fn draw<DB: Canvas>(
         for point in &series.points {
             tips.add_dot(series, point, place(point, 0.0));
         }
-        for stretch in series.stretches() {
-            let points = stretch.iter().map(|point| place(point, 0.0));
-            let points = shapes::thinned(points.collect(), chart.size.0);
+        let places = |stretch: &[Point]| stretch.iter().map(|point| place(point, 0.0)).collect();
+        for points in thinning::stretches(series.stretches().map(places).collect(), chart.size.0) {
             if chart.x.limits.is_some() || chart.y.limits.is_some() {
                 for part in shapes::clipped(&points, &inside) {
                     line(area, part, looks[i])?;
@@ -322,17 +323,11 @@ pub fn line<DB: Canvas>(
         return area.draw(&Circle::new(at, STROKE, look.colour.filled()));
     }
     let width = if look.nth % 4 == 3 { THIN } else { STROKE };
-    let style = look.colour.stroke_width(width);
-    let dashes = [None, Some((22.0, 12.0)), Some((7.0, 6.0)), None][look.nth % 4];
-    if let (true, Some((long, gap))) = (DB::PIXELS, dashes) {
-        let parts = shapes::dashed(&points, long, gap).into_iter();
-        return parts.into_iter().try_for_each(|part| solid_line(area, part, look.colour, width));
-    }
     match look.nth % 4 {
-        1 => area.draw(&DashedPathElement::new(points, 22, 12, style)),
-        2 => area.draw(&DashedPathElement::new(points, 7, 6, style)),
+        1 => dashes::line(area, points, (look.colour, width as u8), (22, 12)),
+        2 => dashes::line(area, points, (look.colour, width as u8), (7, 6)),
         _ if DB::PIXELS => solid_line(area, points, look.colour, width),
-        _ => area.draw(&PathElement::new(points, style)),
+        _ => area.draw(&PathElement::new(points, look.colour.stroke_width(width))),
     }
 }
 

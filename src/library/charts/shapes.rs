@@ -140,58 +140,6 @@ pub fn dots<DB: Canvas>(
     })
 }
 
-/// Downsamples a line with many points without changing its look. Each column of pixels keeps its first, lowest,
-/// highest and last point.
-pub fn thinned(points: Vec<(i32, i32)>, width: u32) -> Vec<(i32, i32)> {
-    if points.len() <= 8 * width as usize {
-        return points;
-    }
-    let mut kept = vec![];
-    for column in points.chunk_by(|a, b| a.0 == b.0) {
-        let of = |best: Option<&(i32, i32)>| best.copied();
-        let ends = [
-            of(column.first()),
-            of(column.iter().min()),
-            of(column.iter().max()),
-            of(column.last()),
-        ];
-        kept.extend(ends.into_iter().flatten());
-    }
-    kept.dedup();
-    kept
-}
-
-/// Splits a line into dashes. Each dash is a polyline, because it may go around corners.
-pub fn dashed(points: &[(i32, i32)], long: f64, gap: f64) -> Vec<Vec<(i32, i32)>> {
-    let mut dashes: Vec<Vec<(i32, i32)>> = vec![];
-    // `done` is the length covered since the current dash or gap began.
-    let (mut is_drawn, mut done) = (true, 0.0);
-    dashes.extend(points.first().map(|first| vec![*first]));
-    for pair in points.windows(2) {
-        let (dx, dy) = (f64::from(pair[1].0 - pair[0].0), f64::from(pair[1].1 - pair[0].1));
-        let length = (dx * dx + dy * dy).sqrt();
-        let mut at = 0.0;
-        while length - at > 0.0 {
-            let rest = if is_drawn { long } else { gap } - done;
-            let step = rest.min(length - at);
-            (at, done) = (at + step, done + step);
-            let place = (
-                pair[0].0 + (dx * at / length).round() as i32,
-                pair[0].1 + (dy * at / length).round() as i32,
-            );
-            if is_drawn && let Some(dash) = dashes.last_mut() {
-                dash.push(place);
-            }
-            if step >= rest {
-                (is_drawn, done) = (!is_drawn, 0.0);
-                dashes.extend(is_drawn.then(|| vec![place]));
-            }
-        }
-    }
-    dashes.retain(|dash| dash.len() > 1);
-    dashes
-}
-
 /// The parts of a line that lie in the plot.
 pub fn clipped(points: &[(i32, i32)], plot: &Area) -> Vec<Vec<(i32, i32)>> {
     if let [only] = points {
@@ -211,21 +159,6 @@ pub fn clipped(points: &[(i32, i32)], plot: &Area) -> Vec<Vec<(i32, i32)>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_line_keeps_its_peaks() {
-        let points: Vec<(i32, i32)> =
-            (0..100_000).map(|at| (at / 100, if at == 5050 { 700 } else { at % 7 })).collect();
-        let kept = thinned(points, 1000);
-        assert!(kept.len() <= 4000 && kept.contains(&(50, 700)));
-    }
-
-    #[test]
-    fn dashes_go_around_corners() {
-        let dashes = dashed(&[(0, 0), (10, 0), (10, 20)], 15.0, 5.0);
-        assert_eq!(dashes, [vec![(0, 0), (10, 0), (10, 5)], vec![(10, 10), (10, 20)]]);
-        assert_eq!(dashed(&[(1, 1), (1, 1)], 5.0, 5.0), Vec::<Vec<(i32, i32)>>::new());
-    }
 
     #[test]
     fn a_band_ends_at_the_plot() {

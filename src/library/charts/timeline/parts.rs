@@ -3,10 +3,9 @@
 use super::{MOMENT_ROW, Mark, Span};
 use crate::diagram::sketch::light;
 use crate::draw::{INK, Lettering, TEXT, style};
-use crate::figure::Failure;
+use crate::figure::{Canvas, Failure};
 use pillars_core::number::apart;
 use plotters::coord::Shift;
-use plotters::element::DashedPathElement;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use std::ops::Range;
@@ -42,7 +41,7 @@ pub(super) fn draw_moments<DB: DrawingBackend>(
     Ok(())
 }
 
-pub(super) fn draw_span<DB: DrawingBackend>(
+pub(super) fn draw_span<DB: Canvas>(
     area: &DrawingArea<DB, Shift>,
     span: &Span,
     (from, to): (i32, i32),
@@ -55,9 +54,7 @@ pub(super) fn draw_span<DB: DrawingBackend>(
     area.draw(&Rectangle::new([(from, up), (to, down)], fill.filled()))?;
     let frame = vec![(from, up), (to, up), (to, down), (from, down), (from, up)];
     match span.mark {
-        Mark::Pending => {
-            area.draw(&DashedPathElement::new(frame, 8, 6, colour.stroke_width(2)))?;
-        }
+        Mark::Pending => crate::dashes::line(area, frame, (colour, 2), (8, 6))?,
         Mark::Offending => area.draw(&PathElement::new(frame, colour.stroke_width(5)))?,
         _ => area.draw(&PathElement::new(frame, colour.stroke_width(2)))?,
     }

@@ -1,12 +1,11 @@
 //! Draws the parts of a space-time diagram: lanes, arrows, events and labels.
 
 use super::draw::{COLOURS, INK, Lettering, MARGIN, TEXT, fitting, style};
-use super::figure::Failure;
+use super::figure::{Canvas, Failure};
 use super::placing::{Area, Places, Point, Segment};
 use crate::text::printable;
 use pillars_models::tools::cluster::{Arrow, During, LocalEvent};
 use plotters::coord::Shift;
-use plotters::element::DashedPathElement;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use std::ops::Range;
@@ -68,7 +67,7 @@ impl Frame {
 }
 
 /// Draws a cut as a line through the lanes, and shades everything before it. Returns the line.
-pub fn draw_cut<DB: DrawingBackend>(
+pub fn draw_cut<DB: Canvas>(
     area: &DrawingArea<DB, Shift>,
     frame: &Frame,
     times: &[f64],
@@ -85,7 +84,7 @@ pub fn draw_cut<DB: DrawingBackend>(
     let mut past = line.clone();
     past.extend([(frame.left, frame.bottom), (frame.left, frame.top)]);
     area.draw(&Polygon::new(past, PAST.filled()))?;
-    area.draw(&DashedPathElement::new(line.clone(), 14, 8, CUT.stroke_width(4)))?;
+    pillars_charts::dashes::line(area, line.clone(), (CUT, 4), (14, 8))?;
     let text = style(SMALL).color(&CUT).pos(Pos::new(HPos::Center, VPos::Bottom));
     area.write("cut", &text, (first.0, frame.top - 2))?;
     Ok(line.windows(2).map(|ends| (ends[0], ends[1])).collect())

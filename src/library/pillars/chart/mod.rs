@@ -16,9 +16,7 @@ mod text_tests;
 
 use crate::display::{Bundle, Rich};
 use pillars_charts::MOST_PANELS;
-use pillars_charts::{
-    diagram, draw, label, meaning, pen, placing, scale, series, shapes, timeline, tips,
-};
+use pillars_charts::{diagram, draw, label, meaning, pen, placing, scale, series, timeline, tips};
 pub(crate) use pillars_charts::{figure, sharing};
 
 #[cfg(unix)]

@@ -3,9 +3,10 @@
 use super::super::diagram::sketch::{light, on_circle};
 use super::super::draw::{COLOURS, GRID, INK, MARGIN, OUTLINE, TEXT, TITLE};
 use super::super::placing::{Area, Point};
-use super::super::shapes::{dashed, thinned};
 use super::super::still::{Sheet, Still, WIDTH};
 use super::reel::{Curve, Lane, Reel, seats};
+use pillars_charts::dashes::dashed;
+use pillars_charts::thinning::thinned;
 use pillars_core::number::{grouped, short};
 use pillars_core::recording::{Change, Job, Service};
 use plotters::prelude::{RGBColor, WHITE};
@@ -304,7 +305,7 @@ impl Column<'_> {
         }
         points.push((right, level));
         points.dedup();
-        sheet.line(thinned(points, (right - left) as u32 / 4), COLOURS[0], 2);
+        sheet.line(thinned(&points, 2 * (right - left) as u32), COLOURS[0], 2);
 
         let times = (1..=60).map(|part| reel.span() * f64::from(part) / 60.0);
         let means = times.clone().zip(reel.means(curve, times));
