@@ -1,6 +1,7 @@
 //! Summaries of a column: as a whole, by the values of another column, or over time.
 
-use super::{Table, Value};
+use super::{Column, Table, Value};
+use pillars_core::numbering::{Numbering, hash_of};
 use rayon::prelude::*;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -47,19 +48,13 @@ impl Table {
     /// If a column does not exist, or `values` does not contain numbers or has missing values.
     #[track_caller]
     pub fn by(&self, name: &str, values: &str) -> Self {
-        let groups = self.named("Table::by", name);
-        let mut found: BTreeMap<String, Vec<f64>> = BTreeMap::new();
-        for (row, value) in self.column(values).into_iter().enumerate() {
-            let group = match groups.value(row) {
-                Value::Text(text) => Cow::Borrowed(text),
-                other => Cow::Owned(other.to_string()),
-            };
-            match found.get_mut(&*group) {
-                Some(values) => values.push(value),
-                None => drop(found.insert(group.into_owned(), vec![value])),
-            }
+        let (names, places) = groups(&**self.named("Table::by", name));
+        let mut sizes = vec![0; names.len()];
+        places.iter().for_each(|place| sizes[*place] += 1);
+        let mut groups: Vec<Vec<f64>> = sizes.into_iter().map(Vec::with_capacity).collect();
+        for (place, value) in places.into_iter().zip(self.column(values)) {
+            groups[place].push(value);
         }
-        let (names, groups): (Vec<String>, Vec<Vec<f64>>) = found.into_iter().unzip();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         Self::new(&format!("{values} by {name}")).texts(name, &names).summed(groups)
     }
@@ -104,6 +99,46 @@ impl Table {
             table.numbers(name, &found.iter().map(|found| found[at]).collect::<Vec<_>>())
         })
     }
+}
+
+/// A value that can be hashed without being turned into text.
+#[derive(Hash, PartialEq, Eq)]
+enum Key<'a> {
+    Bits(u64),
+    Integer(i128),
+    Text(Cow<'a, str>),
+}
+
+/// The different values of a column as texts, in alphabetical order, and for each row the place of its value among them.
+fn groups(column: &dyn Column) -> (Vec<String>, Vec<usize>) {
+    let (mut numbering, mut keys, mut texts) = (Numbering::default(), vec![], vec![]);
+    let mut number_of = |row: usize| {
+        let key = match column.value(row) {
+            Value::Float(number) => Key::Bits(number.to_bits()),
+            Value::Integer(number) => Key::Integer(number),
+            Value::Text(text) => Key::Text(Cow::Borrowed(text)),
+            other => Key::Text(Cow::Owned(other.to_string())),
+        };
+        let (number, is_new) = numbering.number(hash_of(&key), |it| keys[it as usize] == key);
+        let number = number as usize;
+        if is_new {
+            keys.push(key);
+            texts.push((column.value(row).to_string(), number));
+        }
+        number
+    };
+    let numbers: Vec<usize> = (0..column.rows()).map(&mut number_of).collect();
+
+    // Different keys can have the same text, as two kinds of NaN do.
+    texts.sort_unstable();
+    let (mut names, mut places) = (vec![], vec![0; texts.len()]);
+    for (text, number) in texts {
+        if names.last() != Some(&text) {
+            names.push(text);
+        }
+        places[number] = names.len() - 1;
+    }
+    (names, numbers.into_iter().map(|number| places[number]).collect())
 }
 
 /// Quantiles of `values`, in ascending order of `parts`, with linear interpolation between two
