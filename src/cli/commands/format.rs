@@ -60,14 +60,18 @@ impl Format {
         let document = Document::parse(path, &old)?;
         let places = sources(&non_finite::blanked(&old))
             .with_context(|| format!("cannot find the cells of {name}"))?;
+        let cells = document.cells().iter().enumerate().zip(places);
+        let (sources, cells): (Vec<&str>, Vec<_>) = cells
+            .filter(|((_, cell), _)| cell["cell_type"] == "code")
+            .filter_map(|((at, cell), place)| {
+                Some((cell["source"].as_str()?, (cell_name(at, cell), place)))
+            })
+            .unzip();
+
         let mut changes = vec![];
-        for ((index, cell), place) in document.cells().iter().enumerate().zip(places) {
-            let Some(source) = cell["source"].as_str().filter(|_| cell["cell_type"] == "code")
-            else {
-                continue;
-            };
-            let cell = cell_name(index, cell);
-            match rustfmt.cell(source) {
+        let formatted = rustfmt.cells(&sources);
+        for ((source, (cell, place)), formatted) in sources.into_iter().zip(cells).zip(formatted) {
+            match formatted {
                 Ok(new) if new == source => {}
                 Ok(new) if self.check => {
                     let (old, formatted) = (format!("{source}\n"), format!("{new}\n"));

@@ -91,18 +91,54 @@ impl Rustfmt {
         Ok(String::from_utf8(ended.stdout)?)
     }
 
-    /// Formats a cell. Its code becomes the body of a function for rustfmt, and its commands stay as they are. The error
-    /// says why the cell cannot be formatted.
-    pub fn cell(&self, source: &str) -> Result<String> {
+    /// Formats cells. Their commands stay as they are. An error says why that cell cannot be formatted.
+    pub fn cells(&self, sources: &[&str]) -> Vec<Result<String>> {
+        let (indent, spaces) = &self.indent;
+        let cells = Vec::from_iter(sources.iter().map(|source| Wrapped::of(source, indent)));
+        let functions = Vec::from_iter(cells.iter().flatten().flatten().map(|it| &*it.function));
+
+        // Starting rustfmt takes longer than formatting a cell, so all cells go into one file. If that fails, each is
+        // formatted alone, to find those that are at fault.
+        let width = self.width + spaces;
+        let together = self.in_edition(&functions.join(BETWEEN), width, "2024").unwrap_or_default();
+        let parts = Vec::from_iter(together.split_terminator(BETWEEN));
+        let mut parts = (parts.len() == functions.len()).then_some(parts).into_iter().flatten();
+
+        let formatted = |(cell, source): (Result<Option<Wrapped>>, &&str)| {
+            let Some(cell) = cell? else { return Ok((*source).to_owned()) };
+            let function = match parts.next() {
+                Some(part) => part.to_owned(),
+                None => self.file(&cell.function, width)?,
+            };
+            Ok(cell.unwrapped(&function, indent)?.unwrap_or_else(|| (*source).to_owned()))
+        };
+        cells.into_iter().zip(sources).map(formatted).collect()
+    }
+}
+
+/// The line between the functions of two cells.
+const BETWEEN: &str = "fn __next_cell();\n";
+
+/// A cell whose code has become the body of a function, which rustfmt can read.
+struct Wrapped {
+    /// The lines up to the cell's last command, and the code below them.
+    head: String,
+    code: String,
+    function: String,
+}
+
+impl Wrapped {
+    /// Returns `None` if the cell has no code.
+    fn of(source: &str, indent: &str) -> Result<Option<Self>> {
         let text = source.replace("\r\n", "\n");
-        let (commands, blanked) = take_commands(&text);
+        let (_, blanked) = take_commands(&text);
         let lines = || text.split_inclusive('\n');
         let changed =
             lines().zip(blanked.split_inclusive('\n')).enumerate().filter(|(_, (a, b))| a != b);
         let head = lines().take(changed.last().map_or(0, |(at, _)| at + 1)).map(str::len).sum();
         let (head, code) = text.split_at(head);
         if code::plain(code).is_empty() {
-            return Ok(source.to_owned());
+            return Ok(None);
         }
         if let Some(deep) = nesting::in_cell(code) {
             bail!("{deep}");
@@ -111,26 +147,33 @@ impl Rustfmt {
         if !parsed.errors().is_empty() || parsed.syntax_node().children().count() > 1 {
             bail!("it has a syntax error; run the cell to see it");
         }
+
         // The parser has added any `;` that the kernel lets a cell leave out.
         let whole = &function[BEFORE.len()..function.len() - 1];
         let whole = whole.strip_suffix(';').map_or(whole.to_owned(), tokens::with_semicolon);
-        let (indent, spaces) = &self.indent;
         // What rustfmt leaves alone must have the same indentation as the rest.
         let inner =
             each_line(&whole, |line| format!("{}{line}", if line == "\n" { "" } else { indent }));
-        let formatted = self.file(&format!("{BEFORE}{inner}\n}}\n"), self.width + spaces)?;
-        let body = formatted.split_once('{').and_then(|(_, it)| Some(it.rsplit_once('}')?.0));
+        let function = format!("{BEFORE}{inner}\n}}\n");
+        Ok(Some(Self { head: head.to_owned(), code: code.to_owned(), function }))
+    }
+
+    /// The cell with the body of the formatted function as its code, or `None` if the cell should stay as it is.
+    fn unwrapped(&self, function: &str, indent: &str) -> Result<Option<String>> {
+        let Self { head, code, .. } = self;
+        let body = function.split_once('{').and_then(|(_, it)| Some(it.rsplit_once('}')?.0));
         let body = each_line(body.context("rustfmt has printed nothing")?, |line| {
-            line.strip_prefix(indent.as_str()).unwrap_or(line).to_owned()
+            line.strip_prefix(indent).unwrap_or(line).to_owned()
         });
         if long_strings(&body) != long_strings(code) {
             return Err(anyhow!("rustfmt would change a string; put `#[rustfmt::skip]` before it"));
         }
+
         let gap = if !head.is_empty() && code.starts_with('\n') { "\n" } else { "" };
         let end = if code.ends_with('\n') { "\n" } else { "" };
-        let new = format!("{head}{gap}{}{end}", body.trim());
+        let (old, new) = (format!("{head}{code}"), format!("{head}{gap}{}{end}", body.trim()));
         // Without its space, `! done` would be a shell command.
-        Ok(if new == text || take_commands(&new).0 != commands { source.to_owned() } else { new })
+        Ok((new != old && take_commands(&new).0 == take_commands(&old).0).then_some(new))
     }
 }
 
