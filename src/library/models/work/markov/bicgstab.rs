@@ -21,11 +21,6 @@ impl Equations {
         self.rows.push([begin, begin + left, self.entries.len()]);
     }
 
-    /// The multiplications of one pass over the matrix.
-    pub fn size(&self) -> u64 {
-        (self.entries.len() + self.rows.len()) as u64
-    }
-
     fn sum(&self, from: usize, to: usize, x: &[f64]) -> f64 {
         self.entries[from..to].iter().map(|(column, entry)| entry * x[*column as usize]).sum()
     }
