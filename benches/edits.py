@@ -1,11 +1,17 @@
 """The time from an edit to the next result: `python3 benches/edits.py [PATTERN ...]`.
 
-Needs a kernel that `pillars install` has made known, and jupyter_client. Patterns such as `05a-*/abd` or `lab*` select
+Needs a kernel that `pillars install` has made known, and jupyter_client. Patterns such as `05a-*` or `lab*` select
 rows. The row of evcxr needs evcxr_jupyter on PATH (`cargo install evcxr_jupyter --version 0.22.0 --locked`).
 
-Each notebook and each lab starts with an empty cache. The next result of a cell is the first output at or below it. The
-edits keep the program's meaning, so all columns of a row compute the same. A dash means that there is no struct, or
-that a new field would need edits in other cells.
+The first table covers the core chapters. Each is run to its end, as a reader would have run it. Then each of its constants
+and each of its `algorithm` cells is changed in turn. The time is that which the kernel spends compiling until the next
+result, which is the first output at or below the cell. A row has the median and the worst time of a chapter, also as a
+multiple of the time of bare `rustc` on an empty library.
+
+The second table has the whole time from an edit to the next result, for the project, the labs and two peers. A dash means
+that there is no struct, or that a new field would need edits in other cells.
+
+Each row starts with an empty cache. The edits keep the program's meaning, so all versions compute the same.
 """
 
 import fnmatch
@@ -13,6 +19,7 @@ import json
 import os
 import re
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -29,6 +36,10 @@ from jupyter_client.manager import start_new_kernel
 
 ROOT = Path(__file__).resolve().parent.parent
 COLUMNS = ["first run", "body", "way back", "comment", "new field"]
+
+CONSTANT = re.compile(r"^const (\w+): (?:[ui]\d+|usize|f64|bool) = ([^;]+);", re.MULTILINE)
+COMPILED = re.compile(r"compiled in ([\d.]+)(s|ms|µs)")
+UNITS = {"s": 1, "ms": 1e-3, "µs": 1e-6}
 
 # Runs a version of the code up to its result, and returns whether that has succeeded.
 Run = Callable[[str], bool]
@@ -73,13 +84,13 @@ def measure(row: str, run: Run, code: str) -> None:
 
 
 @contextmanager
-def kernel(name: str, folder: Path) -> Iterator[Run]:
+def kernel(name: str, folder: Path, listen: Callable[[Cell], None] = lambda _: None) -> Iterator[Run]:
     with tempfile.TemporaryDirectory() as cache:
         env = os.environ | {"XDG_CACHE_HOME": cache}
         manager, client = start_new_kernel(kernel_name=name, cwd=folder, env=env, startup_timeout=120)
 
         def run(code: str) -> bool:
-            reply = client.execute_interactive(code, timeout=600, output_hook=lambda _: None, stop_on_error=False)
+            reply = client.execute_interactive(code, timeout=600, output_hook=listen, stop_on_error=False)
             return bool(reply["content"]["status"] == "ok")
 
         try:
@@ -101,20 +112,48 @@ def code_cells(path: Path) -> list[Cell]:
     return [cell | {"source": "".join(cell["source"])} for cell in cells if cell["cell_type"] == "code"]
 
 
-def chapter(path: Path) -> None:
-    cells = code_cells(path)
-    algorithms = [at for at, cell in enumerate(cells) if "algorithm" in cell["metadata"].get("tags", [])]
-    chosen = [at for at in algorithms if is_chosen(f"{path.stem}/{cells[at]['id']}")]
-    if not chosen:
-        return
-    with kernel("pillars", path.parent) as run:
-        for at, cell in enumerate(cells[: chosen[-1] + 1]):
-            if at in chosen:
-                result = next(below for below in range(at, len(cells)) if cells[below]["outputs"])
-                later = [below["source"] for below in cells[at + 1 : result + 1]]
-                measure(f"{path.stem}/{cell['id']}", partial(followed_by, run, later), cell["source"])
-            if at < chosen[-1]:
-                assert run(cell["source"]), cell["id"]
+def bare_rustc() -> float:
+    sysroot = subprocess.check_output(["rustc", "--print", "sysroot"], text=True).strip()
+    times = []
+    with tempfile.TemporaryDirectory() as folder:
+        for _ in range(9):
+            begin = time.perf_counter()
+            subprocess.run([f"{sysroot}/bin/rustc", "--crate-type=cdylib", "-"], input=b"", cwd=folder, check=True)
+            times.append(time.perf_counter() - begin)
+    return statistics.median(times)
+
+
+def edits(cell: Cell) -> Iterator[tuple[str, str]]:
+    """The edited versions of a cell, each with a name."""
+    code = cell["source"]
+    for found in CONSTANT.finditer(code):
+        yield found[1], f"{code[: found.start(2)]}({found[2]}){code[found.end(2) :]}"
+    if "algorithm" in cell["metadata"].get("tags", []):
+        yield cell["id"], with_line(code, "std::hint::black_box(1);")
+
+
+def chapter(path: Path, bare: float) -> None:
+    cells, compiling = code_cells(path), list[float]()
+
+    def listen(message: Cell) -> None:
+        reports = COMPILED.findall(message["content"].get("text", ""))
+        compiling.extend(float(number) * UNITS[unit] for number, unit in reports)
+
+    times = {}
+    with kernel("pillars", path.parent, listen) as run:
+        for code in [*(cell["source"] for cell in cells), ":timing"]:
+            run(code)
+        for at, cell in enumerate(cells):
+            result = next((below for below in range(at, len(cells)) if cells[below]["outputs"]), at)
+            later = [below["source"] for below in cells[at + 1 : result + 1]]
+            for name, code in edits(cell):
+                compiling.clear()
+                followed_by(run, later, code)
+                times[name] = sum(compiling)
+
+    worst, median = max(times, key=times.__getitem__), statistics.median(times.values())
+    figures = [f"{median:.2f}", f"{times[worst]:.2f}", f"{times[worst] / bare:.0f}"]
+    show(path.stem, [str(len(times)), *figures, f" {worst}"])
 
 
 def project(row: str) -> None:
@@ -163,9 +202,13 @@ def stateright(profile: str, row: str) -> None:
 def main() -> None:
     if "PILLARS_HOME" in os.environ:
         sys.exit("PILLARS_HOME fixes the place of the cache, but this benchmark needs empty ones; unset it")
-    show("seconds", COLUMNS)
+    bare = bare_rustc()
+    show(f"seconds of compiling; bare rustc: {bare:.3f}", ["edits", "median", "worst", "× rustc", "of"])
     for path in sorted((ROOT / "notebooks").glob("*.ipynb")):
-        chapter(path)
+        if is_chosen(path.stem) and "**Elective:**" not in path.read_text():
+            chapter(path, bare)
+
+    show("\nseconds", COLUMNS)
     search = "assert!(synod(3, false).search().crashes(0).run().holds());"
     marzullo = next(cell for cell in code_cells(ROOT / "notebooks/08-time.ipynb") if cell["id"] == "marzullo")
     plain = (marzullo["source"], "intersect(&[(10.0, 2.0), (12.0, 1.0), (11.0, 1.0)], 1)")
