@@ -2,7 +2,7 @@ import js from "@eslint/js";
 
 export default [
   // These files are older than the check.
-  { ignores: ["src/library/pillars/display/player.js", "book/static/book.js"] },
+  { ignores: ["src/library/base/display/player.js", "book/static/book.js"] },
   { ignores: ["src/python/templates/pillars-page/unfold.js", "src/python/templates/pillars-slides/split.js"] },
   js.configs.recommended,
   // The scripts of a deck share one scope.

@@ -1,5 +1,5 @@
 // Saves the moves on boards and in live views in the metadata of their cells, and puts a button where a reopened
-// notebook would show a widget's error. src/library/pillars/interact/play/kept.rs describes the saved entries.
+// notebook would show a widget's error. src/library/base/interact/kept.rs describes the saved entries.
 // The objects of JupyterLab have the type `any` here.
 
 const STATE = "pillars_state";

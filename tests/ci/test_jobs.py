@@ -147,7 +147,7 @@ CHANGES = {
     "src/kernel/engine/kinds.rs": (["sessions", "test_outputs 06-cap", "slow release for releases"], ["models"]),
     "src/library/protocol/lib.rs": (["models", "test_outputs 05-quorums"], ["test_chapter_data"]),
     "src/library/pillars/prelude.rs": (["test_display", "sessions"], ["slow stores for models"]),
-    "src/library/pillars/display/motion/loader.js": (
+    "src/library/base/display/motion/loader.js": (
         ["test_run_picture for browser"],
         ["generated", "slow stores for models"],
     ),

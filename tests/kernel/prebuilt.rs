@@ -94,7 +94,7 @@ fn with_the_scope_of_macos_checkers_print_nothing_and_a_replay_prints_under_the_
         }"#;
     let (library, dir) = (library(), tempfile::tempdir().unwrap());
     let printed = |is_macos: &str| {
-        let scope = include_str!("../../src/library/pillars/runtime/scope.rs");
+        let scope = include_str!("../../src/library/base/runtime/scope.rs");
         let scope =
             scope.replace("not(target_os = \"linux\")", is_macos).replace("crate::", "pillars::");
         fs::write(dir.path().join("scope.rs"), scope).unwrap();
@@ -156,7 +156,7 @@ fn the_types_that_count_as_plain_data_hide_no_state() {
     }
 }
 
-/// `src/library/pillars/runtime/warm.rs` has an instance for `String`, but none for `i8`.
+/// `src/library/pillars/warm.rs` has an instance for `String`, but none for `i8`.
 #[test]
 fn a_cell_uses_the_librarys_instances_of_generics() {
     let library = library();

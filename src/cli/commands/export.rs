@@ -175,7 +175,7 @@ fn support(library: Library) -> String {
     if library != Library::None {
         return format!("{common}\npub(crate) use ::pillars::cell::show as showing;\n");
     }
-    let layout = include_str!("../../library/pillars/layout.rs");
+    let layout = include_str!("../../library/base/layout.rs");
     let (layout, _) = layout.split_once("\n#[cfg(test)]").unwrap_or_default();
     let (own, _) = own.split_once("#[path").unwrap_or_default();
     let indent = |line: &str| format!("{}{line}\n", if line.is_empty() { "" } else { "    " });

@@ -10,7 +10,7 @@
 //! | The text must allow a quick build, and so must its statics and stack frames. | `src/kernel/parse/protocol.rs`, `definitions/needs.rs` |
 //! | When a cell runs long, the same source is compiled at level 3. Both builds have the same crate name, and so the same types and symbols. | this file |
 //! | The engine pairs the functions of the two libraries, and writes the pairs to a file. | `src/kernel/process/functions.rs`, `src/shared/ipc/replacement.rs` |
-//! | The process that runs cells loads the optimised library, and overwrites the old addresses in the vtables and import tables of all cells. | `src/library/pillars/runtime/builds.rs`, `src/shared/unix/redirect.rs` |
+//! | The process that runs cells loads the optimised library, and overwrites the old addresses in the vtables and import tables of all cells. | `src/library/base/runtime/builds.rs`, `src/shared/unix/redirect.rs` |
 //!
 //! The next call of a handler is then optimised, even in a running simulation. A call that has
 //! begun stays in its build, which is why other definitions, such as a numeric loop, are optimised

@@ -10,7 +10,7 @@ use crate::polars::Attached;
 const TEXT: &str = concat!(
     include_str!("plain/library.rs"),
     "mod variables {\n",
-    include_str!("../../library/pillars/runtime/cell/variables.rs"),
+    include_str!("../../library/base/runtime/cell/variables.rs"),
     "}\n",
 );
 

@@ -18,7 +18,7 @@
 //!
 //! Sleeps and joins have stand-ins too, so that an interrupt can unwind them. A wait
 //! for a channel must not unwind, so interrupting it restarts the process
-//! (`src/library/pillars/runtime/waits/standard.rs`).
+//! (`src/library/base/runtime/waits/standard.rs`).
 
 pub mod doubt;
 pub mod ledger;

@@ -16,7 +16,7 @@ use parking_lot::Mutex;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The start of the error message that names the type. `src/library/pillars/runtime/cell/told.rs` defines that message.
+/// The start of the error message that names the type. `src/library/base/runtime/cell/told.rs` defines that message.
 const TOLD: &str = "pillars type: ";
 
 /// A snapshot of the session after the latest cell, and the compiler.

@@ -1,7 +1,7 @@
 //! Passes the moves that are saved in a cell's metadata to the library, just before the cell runs.
 //!
 //! JupyterLab sends a cell's metadata with the request to run it. `pillars run` and nbconvert send none, so their runs
-//! never repeat anybody's moves. `src/library/pillars/interact/play/kept.rs` describes the entries.
+//! never repeat anybody's moves. `src/library/base/interact/kept.rs` describes the entries.
 
 use crate::interpreter::{CommMessage, CommStep};
 use crate::notebook::cell_id;

@@ -1,5 +1,5 @@
 //! Turns `#[global_allocator]` into a statement that installs the allocator. The attribute itself would have no effect on a
-//! process that is already running; `src/library/pillars/runtime/allocator.rs` has the other half.
+//! process that is already running; `src/library/base/runtime/allocator.rs` has the other half.
 
 use super::{Kind, Split, split};
 use ra_ap_syntax::ast::{self, AstNode, HasAttrs, HasName};

@@ -1,7 +1,7 @@
 //! Finds `#[test]` functions, and rewrites definitions as `cargo test` would see them.
 //!
 //! A test may be private to its module. So each module with tests gets a public function that lists them, together
-//! with those of its own modules. `src/library/pillars/runtime/harness.rs` runs that list. No edit moves a line or a column.
+//! with those of its own modules. `src/library/base/runtime/harness.rs` runs that list. No edit moves a line or a column.
 
 use super::origin::{LoadedText, Origin};
 use super::tokens::tokens;

@@ -177,7 +177,7 @@ impl Message {
                 told["kind"] = json!("comm");
                 told
             }
-            // A crashing process cannot allocate, so `tell` in `src/library/pillars/runtime/calls.rs` writes this JSON by hand. The two
+            // A crashing process cannot allocate, so `tell` in `src/library/base/runtime/calls.rs` writes this JSON by hand. The two
             // formats must match.
             Self::Crash { calls, called_by_library, on_main_thread } => {
                 json!({ "kind": "crash", "lent": called_by_library, "first": on_main_thread, "calls": calls })

@@ -223,7 +223,7 @@ class Lecture(Exporting):
         self.assertEqual(page.locator(".picture:visible").count(), 0)
 
     def test_dollar_signs_in_controls_are_no_formulas(self) -> None:
-        script = (NOTEBOOKS.with_name("src") / "library/pillars/display/player.js").read_text()
+        script = (NOTEBOOKS.with_name("src") / "library/base/display/player.js").read_text()
         texts = ["$1 to $2", "free"]
         controls = [{"label": "from $1 to $5", "texts": texts, "at": 0, "slides": slides} for slides in (True, False)]
         packed = base64.b64encode(zlib.compress(json.dumps({"controls": controls, "runs": [["a"]] * 4}).encode()))

@@ -103,5 +103,5 @@ pub(crate) mod showing {
     }
 }
 
-#[path = "../../../library/pillars/layout.rs"]
+#[path = "../../../library/base/layout.rs"]
 mod layout;

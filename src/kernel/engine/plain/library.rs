@@ -1,5 +1,5 @@
 //! A minimal replacement for `pillars`, imported under that name. It has the functions that generated code calls, and a
-//! prelude of standard names. `src/library/pillars/runtime/cell/plain.rs` defines the external symbols, and `src/library/pillars/runtime/cell/mod.rs` explains
+//! prelude of standard names. `src/library/base/runtime/cell/plain.rs` defines the external symbols, and `src/library/base/runtime/cell/mod.rs` explains
 //! each function.
 
 #![allow(clippy::all)]

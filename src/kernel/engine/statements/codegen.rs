@@ -1,4 +1,4 @@
-//! Generates the program for some steps. `src/library/pillars/runtime/cell/variables.rs` explains each function that it calls.
+//! Generates the program for some steps. `src/library/base/runtime/cell/variables.rs` explains each function that it calls.
 //!
 //! The steps run in a closure that captures the earlier variables. If one of these is tied or borrowed, a *check* comes
 //! first: code that never runs, with the history, the steps once more, and a probe for each variable. The check decides
@@ -14,7 +14,7 @@ use crate::step::{Chunk, Step};
 use crate::variable::{Id, Nature, Variable};
 use std::collections::BTreeMap;
 
-/// What follows the last expression. `src/library/pillars/runtime/cell/show.rs` explains how these calls show a value.
+/// What follows the last expression. `src/library/base/runtime/cell/show.rs` explains how these calls show a value.
 pub const SHOWN: &str = ")).evcxr_display()).show_as_result();";
 
 /// The import that [`SHOWN`] needs.

@@ -10,7 +10,7 @@
  * @property {number[]} [deleted] those that are struck out
  * @property {boolean} [isOptional] the slide is shown only with `?code`
  *
- * @typedef {HTMLElement & {fit(): void, controls: import("../../../library/pillars/display/motion/controls.js").Controls}} Film
+ * @typedef {HTMLElement & {fit(): void, controls: import("../../../library/base/display/motion/controls.js").Controls}} Film
  * @typedef {HTMLInputElement | HTMLSelectElement} Control
  */
 

@@ -1,10 +1,10 @@
 // The picture as a board. It lives in a widget, reads the kernel's news from a second, and writes moves into a third.
-import { button, html, set } from "../../../display/motion/elements.js";
+import { button, html, set } from "../../../../base/display/motion/elements.js";
 import { RunScene } from "./scene.js";
 
 /** @typedef {import("./film.js").Film} Film */
 /** @typedef {import("./film.js").Flight} Flight */
-/** @typedef {import("../../../display/motion/controls.js").Controls} Controls */
+/** @typedef {import("../../../../base/display/motion/controls.js").Controls} Controls */
 
 /**
  * @typedef {object} Offer a step that is possible next

@@ -1,5 +1,5 @@
 // What the picture leaves out until the reader asks: the whole text of a message, and all fields of the nodes.
-import { button, clamp, html } from "../../../display/motion/elements.js";
+import { button, clamp, html } from "../../../../base/display/motion/elements.js";
 
 /** @typedef {import("./film.js").Run} Run */
 

@@ -1,5 +1,5 @@
 // The space-time diagram. Time runs down, and each step has a row with its words, so no two labels meet.
-import { between, clamp, html, set, svg } from "../../../display/motion/elements.js";
+import { between, clamp, html, set, svg } from "../../../../base/display/motion/elements.js";
 import { arrow } from "./film.js";
 import { roleColour } from "./nodes.js";
 

@@ -1,5 +1,5 @@
 // The film of a run, as json.rs writes it. Values that are empty or false are left out.
-import { between, shape, svg } from "../../../display/motion/elements.js";
+import { between, shape, svg } from "../../../../base/display/motion/elements.js";
 import { hue } from "./colours.js";
 
 /** @typedef {import("./colours.js").Meaning} Meaning */

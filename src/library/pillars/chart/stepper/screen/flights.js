@@ -1,5 +1,5 @@
 // Where each message is on its link. A place is a part of the link, from 0 at the sender to 1 at the receiver.
-import { between } from "../../../display/motion/elements.js";
+import { between } from "../../../../base/display/motion/elements.js";
 import { TURN } from "./film.js";
 
 /** @typedef {import("./film.js").Flight} Flight */

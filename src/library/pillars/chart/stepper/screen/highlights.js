@@ -1,5 +1,5 @@
 // The sets of nodes that a protocol has highlighted: a frame around each member, and a line of words.
-import { html, svg } from "../../../display/motion/elements.js";
+import { html, svg } from "../../../../base/display/motion/elements.js";
 import { hue } from "./colours.js";
 
 // The width of a frame in pixels. A node in two sets has one frame inside the other.

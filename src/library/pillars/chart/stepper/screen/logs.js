@@ -1,5 +1,5 @@
 // The logs of all nodes in one grid, so that equal indexes stand above each other.
-import { html } from "../../../display/motion/elements.js";
+import { html } from "../../../../base/display/motion/elements.js";
 import { hue } from "./colours.js";
 
 /** @typedef {import("./film.js").State} State */

@@ -1,5 +1,5 @@
 // The cards of nodes and clients, and the links between them.
-import { button, clamp, html, set } from "../../../display/motion/elements.js";
+import { button, clamp, html, set } from "../../../../base/display/motion/elements.js";
 import { MEANINGS, hue } from "./colours.js";
 
 /** @typedef {import("./film.js").State} State */

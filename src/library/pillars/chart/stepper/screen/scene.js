@@ -1,6 +1,6 @@
 // The whole picture of a run: the stage, and beside it the logs or the space-time diagram.
-import { NARROW } from "../../../display/motion/controls.js";
-import { html, svg } from "../../../display/motion/elements.js";
+import { NARROW } from "../../../../base/display/motion/controls.js";
+import { html, svg } from "../../../../base/display/motion/elements.js";
 import { Details, Popup, codeLine, fieldLines } from "./details.js";
 import { Diagram } from "./diagram.js";
 import { Run } from "./film.js";
@@ -23,7 +23,7 @@ export class RunScene {
 
   /**
    * @param {import("./film.js").Film & {showsFields?: boolean}} film
-   * @param {import("../../../display/motion/controls.js").Controls} controls
+   * @param {import("../../../../base/display/motion/controls.js").Controls} controls
    * @param {(what: number | Flight) => HTMLElement[]} [moves] on a board, the buttons for a lane or a message
    */
   constructor(film, controls, moves) {

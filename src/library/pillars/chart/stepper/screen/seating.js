@@ -1,5 +1,5 @@
 // Where the cards of the nodes stand: in a ring, or during a partition on one island for each group.
-import { svg } from "../../../display/motion/elements.js";
+import { svg } from "../../../../base/display/motion/elements.js";
 
 /** @typedef {import("./nodes.js").Box} Box */
 /** @typedef {{width: number, height: number}} Size */

@@ -1,5 +1,5 @@
 // The stage: the cards, the links between them, and the messages that travel.
-import { between, button, clamp, html, set, svg } from "../../../display/motion/elements.js";
+import { between, button, clamp, html, set, svg } from "../../../../base/display/motion/elements.js";
 import { TURN, arrow } from "./film.js";
 import { Traffic } from "./flights.js";
 import { Highlights } from "./highlights.js";

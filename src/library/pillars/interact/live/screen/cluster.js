@@ -1,7 +1,7 @@
 // A cluster under load: the nodes with their queues, and the flow of messages on each link.
 import { Card, link } from "../../../chart/stepper/screen/nodes.js";
 import { bottomOf, groupsOf, islandShapes, rectangle, ring, seat } from "../../../chart/stepper/screen/seating.js";
-import { html, set, svg } from "../../../display/motion/elements.js";
+import { html, set, svg } from "../../../../base/display/motion/elements.js";
 import { frameAt, written } from "./film.js";
 
 /** @typedef {import("./film.js").Frame} Frame */

@@ -1,10 +1,10 @@
 // The reader's controls. Like a board, they read the news from one widget, and write the session into another.
-import { button, html, set } from "../../../display/motion/elements.js";
+import { button, html, set } from "../../../../base/display/motion/elements.js";
 import { frameAt, isQueue, parsed, roundedLoad, timeAt, told, usualLoad } from "./film.js";
 import { LiveScene } from "./scene.js";
 
 /** @typedef {import("./film.js").Film} Film */
-/** @typedef {import("../../../display/motion/controls.js").Controls} Controls */
+/** @typedef {import("../../../../base/display/motion/controls.js").Controls} Controls */
 /** @typedef {{turn: number, film: Film, asked: string | null, trouble: string | null}} News */
 
 // Each button, its line with # for the nodes, and what it does to them.

@@ -1,5 +1,5 @@
 // A chart beneath the picture. It is drawn up to the present, and its scale does not give the future away.
-import { html, set, svg } from "../../../display/motion/elements.js";
+import { html, set, svg } from "../../../../base/display/motion/elements.js";
 import { clock, written } from "./film.js";
 
 /** @typedef {{name: string, colour: string, values: (number | null)[], isArea?: boolean, isDashed?: boolean}} Curve */

@@ -1,5 +1,5 @@
 // A queue under load: a dot for each job that waits, and a box for each server.
-import { html } from "../../../display/motion/elements.js";
+import { html } from "../../../../base/display/motion/elements.js";
 import { frameAt, roundedLoad, written } from "./film.js";
 
 // The rows of waiting jobs, and the pixels that each takes.

@@ -1,6 +1,6 @@
 // The whole picture of a live view: for each design its verdict, its stage and its charts, on shared scales.
-import { NARROW } from "../../../display/motion/controls.js";
-import { clamp, html, set } from "../../../display/motion/elements.js";
+import { NARROW } from "../../../../base/display/motion/controls.js";
+import { clamp, html, set } from "../../../../base/display/motion/elements.js";
 import { hue } from "../../../chart/stepper/screen/colours.js";
 import { ClusterStage } from "./cluster.js";
 import { clock, explained, isQueue, rates, sum, timeAt, told, written } from "./film.js";
