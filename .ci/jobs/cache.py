@@ -118,7 +118,7 @@ def save_crates(profile: str) -> None:
 
 
 def save_cells() -> None:
-    entries = [HOME / name for name in ("library", "converter", "polars", "cells") if (HOME / name).exists()]
+    entries = [HOME / name for name in ("base", "library", "converter", "polars", "cells") if (HOME / name).exists()]
     if entries and (HOME / "origin").read_text() == cells().name:
         pack(cells(), HOME, entries)
 

@@ -75,7 +75,7 @@ pub fn begin_library() -> Result<Option<Child>> {
     let build = command().and_then(|mut build| build.arg("--library").spawn());
     let build = build.context("cannot start the build of the library for cells")?;
     told!(
-        "library for cells: being compiled, which takes a few minutes; you can read the chapters meanwhile, and a cell that you run waits for it"
+        "library for cells: being compiled, which takes a few minutes; you can read the chapters meanwhile, and a cell that you run waits for the part that it needs"
     );
     Ok(Some(build))
 }

@@ -293,7 +293,7 @@ fn disk() -> Finding {
         Ok(data) => data,
         Err(error) => return Problem(error.to_string()),
     };
-    let used: Vec<String> = ["library", "polars", "build", "analyzer", "python", "deps"]
+    let used: Vec<String> = ["base", "library", "polars", "build", "analyzer", "python", "deps"]
         .iter()
         .map(|name| format!("{name} {} MB", bytes_below(&data.join(name)) / 1_000_000))
         .collect();

@@ -69,8 +69,18 @@ impl Uninstall {
 }
 
 /// Folders in the data folder whose content can be built again.
-const MADE: [&str; 9] =
-    ["library", "polars", "converter", "build", "analyzer", "python", "deps", "output", "runtime"];
+const MADE: [&str; 10] = [
+    "base",
+    "library",
+    "polars",
+    "converter",
+    "build",
+    "analyzer",
+    "python",
+    "deps",
+    "output",
+    "runtime",
+];
 
 /// Other files and folders of Pillars there.
 const OURS: [&str; 4] = ["cells", "source", CELLS_RUN, LOG];

@@ -5,7 +5,8 @@ use crate::library::{Library, Name, Role};
 use pillars_parse::has_word;
 
 /// How a path begins in the library's crates, and in a cell. The first row that fits counts.
-const PATHS: [(&str, &str); 17] = [
+const PATHS: [(&str, &str); 18] = [
+    ("pillars_base::", "pillars::"),
     ("pillars_charts::", "pillars::chart::"),
     ("pillars_data::", "pillars::table::"),
     ("pillars_core::latency::", "pillars::state::staleness::"),

@@ -224,7 +224,7 @@ impl Definitions {
         self.crates.get(name).map(|found| found.lines())
     }
 
-    fn defines(&self, name: &String) -> bool {
+    pub fn defines(&self, name: &String) -> bool {
         self.list.iter().any(|each| each.names().contains(name))
     }
 

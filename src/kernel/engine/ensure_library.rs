@@ -13,9 +13,10 @@ const STEP: Duration = Duration::from_secs(1);
 /// What a batch run is told when it begins to wait.
 const WAITING: &str = "pillars: waiting for the library for cells, which another process is compiling; this takes a few minutes";
 
-/// The library for cells. If it is missing in an interactive session, the cell builds it or waits for the process that
-/// does, with a progress bar. An interrupt stops only the cell's own build, which the next cell continues. In a batch run, as
-/// in nbconvert, the cell only waits for a build that is under way. It starts none, because that could exceed a timeout.
+/// The library for cells. If it is missing in an interactive session, the result is only its base. The cell builds that or
+/// waits for the process that does, with a progress bar. An interrupt stops only the cell's own build, which the next cell
+/// continues. In a batch run, as in nbconvert, the cell only waits for a build of the whole library that is under way. It
+/// starts none, because that could exceed a timeout.
 ///
 /// # Errors
 /// `NotReady`, with the command that fixes the problem.
@@ -29,11 +30,13 @@ pub fn library(
         (Err(LibraryError::Missing | LibraryError::Damaged { .. }), Some(io))
             if io.is_watched() =>
         {
-            with_bar(
-                "crates of the library for cells, built once for all notebooks",
-                io,
-                |report| Library::build(report),
-            )
+            // The self-test of a newer compiler runs in a session of its own, on the whole library.
+            let Some(toolchain) = toolchain.clone().filter(|it| !it.needs_self_test()) else {
+                return whole(io);
+            };
+            with_bar("crates for queues and charts, built once for all notebooks", io, |report| {
+                Library::build_base_for(toolchain, report)
+            })
         }
         (Err(LibraryError::Missing | LibraryError::Damaged { .. }), Some(_)) => {
             wait_for_build(stopper);
@@ -61,15 +64,17 @@ fn wait_for_build(stopper: &Stopper) {
 /// # Errors
 /// `NotReady`, with the command that fixes the problem.
 pub fn polars(library: &Library, io: &dyn CellIo) -> Result<Polars, CellError> {
-    let built = match io.is_watched() {
-        true => with_bar(
-            "crates of polars, built once for all notebooks (about 15 minutes on two cores)",
-            io,
-            |report| Polars::build(library, report),
-        ),
-        false => Polars::build(library, &mut |_| {}),
-    };
-    built.map_err(not_ready)
+    let label = "crates of polars, built once for all notebooks (about 15 minutes on two cores)";
+    with_bar(label, io, |report| Polars::build(library, report)).map_err(not_ready)
+}
+
+/// The whole library for cells, for which a cell waits in the same way.
+///
+/// # Errors
+/// `NotReady`, with the command that fixes the problem.
+pub fn whole(io: &dyn CellIo) -> Result<Library, CellError> {
+    let label = "crates of the library for cells, built once for all notebooks";
+    with_bar(label, io, |report| Library::build(report)).map_err(not_ready)
 }
 
 /// The error of a cell whose library is missing.
@@ -77,12 +82,15 @@ pub fn not_ready(error: LibraryError) -> CellError {
     CellError::new("NotReady", error.to_string())
 }
 
-/// Runs a build and shows its progress.
+/// Runs a build, and shows its progress in an interactive session.
 fn with_bar<T>(
     label: &str,
     io: &dyn CellIo,
     build: impl FnOnce(&mut dyn FnMut(Progress)) -> Result<T, LibraryError>,
 ) -> Result<T, LibraryError> {
+    if !io.is_watched() {
+        return build(&mut |_| {});
+    }
     let (mut bars, mut shown) = (Bars::default(), None::<Instant>);
     let mut told = Told {
         id: "library".to_owned(),
@@ -103,7 +111,9 @@ fn with_bar<T>(
             bars.show(&told, io);
         }
     })?;
-    (told.done, told.ended) = (told.total.unwrap_or_default(), true);
-    bars.show(&told, io);
+    if shown.is_some() {
+        (told.done, told.ended) = (told.total.unwrap_or_default(), true);
+        bars.show(&told, io);
+    }
     Ok(built)
 }

@@ -1,5 +1,6 @@
 //! The interpreter: compiles and runs each cell, and recovers the session if the process that runs cells dies.
 
+mod base;
 mod checking;
 pub mod commands;
 mod evcxr_settings;
@@ -104,6 +105,8 @@ pub struct Rust {
 
 struct Started {
     compiler: Arc<Compiler>,
+    /// The earlier compiler of a session that began on the base of the library. Its folder may hold compiled cells.
+    base_compiler: Option<Arc<Compiler>>,
     optimiser: Arc<Optimiser>,
     child: Child,
     pid: Arc<AtomicU32>,
@@ -187,9 +190,10 @@ impl Rust {
         let pid = Arc::new(AtomicU32::new(child.pid()));
         let shared = pid.clone();
         let current_pid = move || Some(shared.load(Ordering::Relaxed)).filter(|pid| *pid != 0);
-        self.stopper.child_is(Box::new(current_pid), compiler.folder());
+        self.stopper.child_is(Box::new(current_pid));
+        self.stopper.folder_is(compiler.folder());
         let optimiser = Optimiser::new(compiler.clone());
-        self.started = Some(Started { compiler, optimiser, child, pid });
+        self.started = Some(Started { compiler, base_compiler: None, optimiser, child, pid });
         Ok(())
     }
 
@@ -210,6 +214,7 @@ impl Rust {
         };
         self.add_named(parts, io)?;
         self.start(Some(io))?;
+        self.leave_base(base::needs_more(parts, &self.session), io)?;
         let folder = self.session.settings.folder.clone();
         let expanded = self.started.as_ref().and_then(|started| {
             let split =

@@ -76,11 +76,14 @@ impl State {
 }
 
 impl Stopper {
-    /// Registers the child process and the compiler's temporary folder.
-    pub fn child_is(&self, child: ProcessNumber, folder: &Path) {
-        let mut state = self.lock();
-        state.child = Some(child);
-        state.folder = Some(folder.to_owned());
+    /// Registers the child process.
+    pub fn child_is(&self, child: ProcessNumber) {
+        self.lock().child = Some(child);
+    }
+
+    /// Registers the compiler's temporary folder.
+    pub fn folder_is(&self, folder: &Path) {
+        self.lock().folder = Some(folder.to_owned());
     }
 
     /// Protects this process and its descendants from interrupts. They are still killed at shutdown.

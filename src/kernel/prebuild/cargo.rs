@@ -45,7 +45,7 @@ pub(crate) fn build(
         Err(LibraryError::Cargo(said)) if said.contains("ndefined") && said.contains("anon.") => {
             let mut command = cargo(root, toolchain);
             command.args(["clean", "--profile", goal.profile]);
-            let own = ["course", "protocol", "unix"];
+            let own = ["base", "charts", "course", "ipc", "unix"];
             command.args(own.map(|name| format!("-ppillars-{name}")));
             let folder = places::build_dir(root)?;
             if !folder.starts_with(root) {

@@ -10,7 +10,7 @@ use crate::error::{LibraryError, file_error};
 use crate::toolchain::Toolchain;
 
 /// Increase this when the way a library is built or laid out changes, so that older libraries no longer match.
-const LAYOUT: u32 = 7;
+const LAYOUT: u32 = 8;
 
 /// Hex digits kept of the hash: short enough for a folder's name, and long enough to avoid collisions.
 const DIGITS: usize = 24;

@@ -1,9 +1,13 @@
 //! The build goals: which package cargo builds for cells, with which options, and which of its crates are slow.
 
 use crate::system::System;
+use std::path::Path;
 
 /// The name of the crate that cells import. The library's file is named after it.
 pub const CRATE: &str = "pillars";
+
+/// The name of the crate that cells import while the rest of the library is being compiled.
+pub const BASE: &str = "pillars_base";
 
 /// The name of the crate that cells import if they use polars.
 pub const POLARS: &str = "pillars_polars";
@@ -31,31 +35,58 @@ pub(crate) const SETTINGS: &str = "src/kernel/prebuild/library.toml";
 /// The library for cells replaces functions of the C library, to fix the keys of hash maps and to watch effects.
 const FEATURES: &str = "--features=notebook,pillars-unix/stand-ins";
 
+/// The weights of the library's crates.
+const WEIGHTS: &[(&str, f64)] = &[
+    ("pillars-protocol", 30.0),
+    ("pillars-stores", 20.0),
+    ("pillars-work", 16.0),
+    ("pillars-models", 15.0),
+    ("pillars-course", 14.0),
+    ("pillars-data", 14.0),
+    ("pillars-history", 10.0),
+    ("pillars-state", 10.0),
+    ("pillars-base", 9.0),
+    ("pillars-truth", 8.0),
+    ("pillars-charts", 6.0),
+    ("pillars-control", 5.0),
+    ("pillars-core", 5.0),
+    ("pillars-intelligence", 5.0),
+];
+
 impl Goal {
-    /// The library for cells.
-    pub(crate) fn library(system: System) -> Self {
+    /// The base of the library for cells.
+    pub(crate) fn base(system: System) -> Self {
         Self {
-            package: "pillars-course",
-            file: system.library_name(CRATE),
+            package: "pillars-base",
+            file: system.library_name(BASE),
             profile: "dev",
             arguments: &["rustc", "--lib", "--crate-type", "dylib", "--config", SETTINGS, FEATURES],
             flags: dynamic_flags(system).chain(["--cfg=pillars_kernel".to_owned()]).collect(),
             wrapper: None,
-            weights: &[
-                ("pillars-protocol", 30.0),
-                ("pillars-course", 21.0),
-                ("pillars-stores", 20.0),
-                ("pillars-work", 16.0),
-                ("pillars-models", 15.0),
-                ("pillars-data", 14.0),
-                ("pillars-history", 10.0),
-                ("pillars-state", 10.0),
-                ("pillars-truth", 8.0),
-                ("pillars-charts", 6.0),
-                ("pillars-control", 5.0),
-                ("pillars-core", 5.0),
-                ("pillars-intelligence", 5.0),
+            weights: WEIGHTS,
+        }
+    }
+
+    /// The library for cells. It is linked against the file of the base, and looks for that file beside itself.
+    pub(crate) fn library(system: System, base: &Path) -> Self {
+        let Self { mut flags, .. } = Self::base(system);
+        flags.push(format!("--extern={BASE}={}", base.display()));
+        flags.extend(system.search_flags(&[]));
+        Self {
+            package: "pillars-course",
+            file: system.library_name(CRATE),
+            arguments: &[
+                "rustc",
+                "--lib",
+                "--crate-type",
+                "dylib",
+                "--config",
+                SETTINGS,
+                FEATURES,
+                "--no-default-features",
             ],
+            flags,
+            ..Self::base(system)
         }
     }
 

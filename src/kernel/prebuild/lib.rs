@@ -5,6 +5,9 @@
 //! of rustc, because nothing that it imports is compiled again. The folder is named after a fingerprint of everything
 //! that the library depends on. A change to a source file, the lock file or the compiler therefore requires a new
 //! library, and an old one is never used by mistake.
+//!
+//! The library is built in two steps. Its *base*, the crate `pillars-base`, is a dynamic library with a folder of its own,
+//! on which cells about queues and charts can already run. The whole library is linked against it.
 
 mod building;
 mod cargo;
@@ -26,6 +29,7 @@ mod system;
 mod toolchain;
 mod wrapper;
 
+use std::fs;
 use std::path::{Path, PathBuf};
 
 pub use building::{forget_builds, is_being_built};
@@ -43,11 +47,15 @@ pub use system::System;
 pub use toolchain::Toolchain;
 
 use folder::Shelf;
-use goal::{CRATE, Goal};
+use goal::{BASE, CRATE, Goal};
 use make::{make, wanted};
 
 /// Where libraries for cells are.
 const SHELF: Shelf = Shelf("library");
+const BASE_SHELF: Shelf = Shelf("base");
+
+/// The share of the whole build that the base takes.
+const BASE_SHARE: f64 = 0.45;
 
 /// A library that is ready: built from the sources as they are now, by the compiler that compiles cells.
 #[derive(Debug, Clone)]
@@ -55,6 +63,8 @@ pub struct Library {
     dir: PathBuf,
     toolchain: Toolchain,
     manifest: Manifest,
+    /// The crate that cells import.
+    name: &'static str,
 }
 
 impl Library {
@@ -72,8 +82,9 @@ impl Library {
     /// # Errors
     /// As [`Library::locate`].
     pub fn locate_for(toolchain: Toolchain) -> Result<Self, LibraryError> {
-        let (root, goal) = (source_root()?, Goal::library(toolchain.system()));
-        Self::open(&wanted(&root, &toolchain, &goal, &SOURCES)?, toolchain)
+        // The fingerprint does not depend on the place of the base.
+        let goal = Goal::library(toolchain.system(), Path::new(""));
+        Self::open(CRATE, &wanted(&source_root()?, &toolchain, &goal, &SOURCES)?, toolchain)
     }
 
     /// Finds the library that matches the current sources and compiler, and builds it if it is missing. The first build
@@ -98,10 +109,60 @@ impl Library {
             return Ok(ready);
         }
         let _announcement = building::announce();
-        let runner = |dir: &Path| runner::make(dir, &toolchain);
-        let goal = Goal::library(toolchain.system());
-        let made = make(&SHELF, &goal, &SOURCES, &toolchain, &runner, report)?;
-        Self::open(&made, toolchain)
+        let base = Self::build_base_for(toolchain.clone(), &mut |progress| {
+            report(Progress { fraction: progress.fraction * BASE_SHARE, ..progress });
+        })?;
+
+        // The folder gets the file of the base too, so that it is complete by itself.
+        let finish = |dir: &Path| {
+            let name = toolchain.system().library_name(BASE);
+            let (file, copy) = (base.file(), dir.join(&name));
+            let copied = fs::hard_link(&file, &copy).or_else(|_| fs::copy(&file, &copy).map(drop));
+            copied.map_err(error::file_error("write", &copy))?;
+            Ok([vec![name], runner::make(dir, &toolchain, &[BASE, CRATE])?].concat())
+        };
+        let goal = Goal::library(toolchain.system(), &base.file());
+        let made = make(&SHELF, &goal, &SOURCES, &toolchain, &finish, &mut |progress| {
+            report(Progress { fraction: progress.fraction.max(BASE_SHARE), ..progress });
+        })?;
+        Self::open(CRATE, &made, toolchain)
+    }
+
+    /// Like [`Library::build_for`], but only the base of the library.
+    ///
+    /// # Errors
+    /// As [`Library::build`].
+    pub fn build_base_for(
+        toolchain: Toolchain,
+        report: &mut dyn FnMut(Progress),
+    ) -> Result<Self, LibraryError> {
+        let goal = Goal::base(toolchain.system());
+        let fingerprint = wanted(&source_root()?, &toolchain, &goal, BASE_SOURCES)?;
+        if let Ok(ready) = Self::open(BASE, &fingerprint, toolchain.clone()) {
+            return Ok(ready);
+        }
+        let runner = |dir: &Path| runner::make(dir, &toolchain, &[BASE]);
+        let made = make(&BASE_SHELF, &goal, BASE_SOURCES, &toolchain, &runner, report)?;
+        Self::open(BASE, &made, toolchain)
+    }
+
+    /// Whether this is only the base of the library.
+    pub fn is_base(&self) -> bool {
+        self.name == BASE
+    }
+
+    /// Whether this library is linked against that base.
+    pub fn extends(&self, base: &Self) -> bool {
+        let name = self.toolchain.system().library_name(BASE);
+        self.manifest.has_same(&name, &base.manifest)
+    }
+
+    /// The dynamic libraries whose symbols a cell may use, beside the standard library.
+    pub fn files(&self) -> Vec<PathBuf> {
+        let mut files =
+            vec![self.file(), self.dir.join(self.toolchain.system().library_name(BASE))];
+        files.dedup();
+        files
     }
 
     /// The folder with everything a cell needs, and nothing else.
@@ -111,7 +172,7 @@ impl Library {
 
     /// The dynamic library itself.
     pub fn file(&self) -> PathBuf {
-        self.dir.join(self.toolchain.system().library_name(CRATE))
+        self.dir.join(self.toolchain.system().library_name(self.name))
     }
 
     /// The program that runs cells.
@@ -154,9 +215,13 @@ impl Library {
         self.manifest.check_contents(&self.dir)
     }
 
-    fn open(fingerprint: &str, toolchain: Toolchain) -> Result<Self, LibraryError> {
-        let (dir, manifest) = SHELF.open(fingerprint)?;
-        Ok(Self { dir, toolchain, manifest })
+    fn open(
+        name: &'static str,
+        fingerprint: &str,
+        toolchain: Toolchain,
+    ) -> Result<Self, LibraryError> {
+        let (dir, manifest) = if name == BASE { BASE_SHELF } else { SHELF }.open(fingerprint)?;
+        Ok(Self { dir, toolchain, manifest, name })
     }
 }
 
@@ -174,7 +239,8 @@ pub const MODELS: [(&str, &str); 9] = [
 ];
 
 /// The folders that the library is made of.
-const SOURCES: [&str; 10] = [
+const SOURCES: [&str; 11] = [
+    "src/library/base",
     "src/library/charts",
     "src/library/core",
     "src/library/data",
@@ -183,6 +249,18 @@ const SOURCES: [&str; 10] = [
     "src/library/pillars",
     "src/library/protocol",
     "src/library/stores",
+    "src/shared/ipc",
+    "src/shared/unix",
+];
+
+/// Those that its base is made of.
+const BASE_SOURCES: &[&str] = &[
+    "src/library/base",
+    "src/library/charts",
+    "src/library/core",
+    "src/library/data",
+    "src/library/models/state",
+    "src/library/models/work",
     "src/shared/ipc",
     "src/shared/unix",
 ];

@@ -40,6 +40,13 @@ pub struct Entry {
 }
 
 impl Manifest {
+    /// Whether both libraries have a file of this name, with the same content.
+    pub(crate) fn has_same(&self, name: &str, other: &Self) -> bool {
+        let hash =
+            |of: &Self| of.files.iter().find(|it| it.name == name).map(|it| it.sha256.clone());
+        hash(self).is_some() && hash(self) == hash(other)
+    }
+
     /// Creates the manifest for the files `names` in `dir`. All of these files must be complete.
     pub(crate) fn of(
         dir: &Path,

@@ -1,11 +1,11 @@
-//! Builds the program that runs cells, which only calls `pillars::runner::main`. It is built together with the library,
+//! Builds the program that runs cells, which only calls `pillars_base::runner::main`. It is built together with the library,
 //! because only the same compiler can link against the library.
 
 use std::path::Path;
 use std::process::Command;
 
 use crate::error::{LibraryError, file_error};
-use crate::goal::CRATE;
+use crate::goal::{BASE, CRATE};
 use crate::system::System;
 use crate::toolchain::Toolchain;
 
@@ -13,27 +13,36 @@ use crate::toolchain::Toolchain;
 /// hide the allocator from the standard library, and a crate that uses `pillars` could not have its own.
 const START: &str = "pillars_start";
 
-const START_SOURCE: &str = "use pillars::allocator::Forwarding;
+const START_SOURCE: &str = "use pillars_base::allocator::Forwarding;
 #[global_allocator] static ALLOCATOR: Forwarding = Forwarding;
 #[inline(never)] pub fn run(main: fn()) { main() }
 ";
 
 /// The program calls both libraries itself. The loader then searches them before the standard library and the C library,
 /// whose functions they override.
-const SOURCE: &str = "fn main() { pillars_start::run(pillars::runner::main) }\n";
+const RUN: &str = "pillars_start::run(pillars_base::runner::main);";
+
+/// The program must use something of the whole library, or the linker would leave that out, and cells would not find it.
+const USE: &str = "std::hint::black_box(pillars::warm::instances as fn() -> _);";
 
 /// The name of the program's file in the library's folder.
 pub(crate) const NAME: &str = "pillars-runner";
 
-/// Compiles and links the program into `dir`, where the library is. Returns the names of the new files.
-pub(crate) fn make(dir: &Path, toolchain: &Toolchain) -> Result<Vec<String>, LibraryError> {
+/// Compiles and links the program into `dir`, where the libraries of these `crates` are. Returns the names of the new files.
+pub(crate) fn make(
+    dir: &Path,
+    toolchain: &Toolchain,
+    crates: &[&str],
+) -> Result<Vec<String>, LibraryError> {
     let system = toolchain.system();
     let start = system.library_name(START);
     let of_library = ["--crate-name", START, "--crate-type=dylib", "-Copt-level=3"];
     let of_library = [&of_library, system.dynamic_flags()].concat();
-    compile(system, dir, toolchain, START_SOURCE, &[CRATE], &start, &of_library)?;
+    compile(system, dir, toolchain, START_SOURCE, &[BASE], &start, &of_library)?;
     let of_program = ["--crate-name", "pillars_runner", "-Cprefer-dynamic"];
-    compile(system, dir, toolchain, SOURCE, &[START, CRATE], NAME, &of_program)?;
+    let uses = if crates.contains(&CRATE) { USE } else { "" };
+    let source = format!("fn main() {{ {uses} {RUN} }}\n");
+    compile(system, dir, toolchain, &source, &[&[START], crates].concat(), NAME, &of_program)?;
     Ok(vec![start, NAME.to_owned()])
 }
 

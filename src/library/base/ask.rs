@@ -1,8 +1,8 @@
 //! Input from the user.
 
 use crate::{display, fault, requests};
+use pillars_core::interrupt;
 use pillars_ipc::{Answer, Fault, Message};
-use pillars_models::tools::interrupt;
 
 /// Asks the user for a line of text, and returns it without the line feed:
 /// `let name = input("Your name: ");`.

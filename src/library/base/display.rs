@@ -4,15 +4,19 @@
 //! prints. A message is [`MARK`], a JSON object and a line feed. Outside a notebook (without
 //! `PILLARS_CELL` in the environment) the plain text is printed instead, or in evcxr its markers.
 
-pub(crate) mod doubts;
-pub(crate) mod motion;
-pub(crate) mod player;
+#[doc(hidden)]
+pub mod doubts;
+#[doc(hidden)]
+pub mod motion;
+#[doc(hidden)]
+pub mod player;
 
+pub use crate::rich::{ByRich, Handle, Rich, Shows, display};
 use crate::{layout, style};
 pub use pillars_charts::Bundle;
+use pillars_core::number::grouped;
 pub use pillars_ipc::MARK;
 use pillars_ipc::{Media, Message};
-use pillars_models::tools::number::grouped;
 use std::fmt::Debug;
 use std::io::Write;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -20,7 +24,8 @@ use std::sync::{Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
 /// A value as `{:?}` prints it, with line breaks if it is long.
-pub(crate) fn debugged(value: &dyn Debug) -> Bundle {
+#[doc(hidden)]
+pub fn debugged(value: &dyn Debug) -> Bundle {
     Bundle::plain(layout::shown(value, style::formatted(value), grouped))
 }
 
@@ -48,109 +53,26 @@ pub(crate) fn media(bundle: &Bundle) -> Media {
     Media { data: bundle.data.clone(), metadata: bundle.metadata.clone() }
 }
 
-/// Types that a notebook shows as figures, tables or formatted text. Implement it for a type of
-/// your own to control how a cell shows its values.
-///
-/// ```
-/// # use pillars::prelude::*;
-/// struct Celsius(f64);
-/// impl Rich for Celsius {
-///     fn bundle(&self) -> Bundle {
-///         Bundle::plain(format!("{} °C", self.0)).with("text/html", format!("<b>{} °C</b>", self.0))
-///     }
-/// }
-/// display(Celsius(21.5));
-/// ```
-pub trait Rich {
-    /// Returns the formats in which the value is shown.
-    fn bundle(&self) -> Bundle;
-}
-
-macro_rules! shown_as_what_is_inside {
-    ($($pointer:ty),*) => {
-        $(impl<T: Rich + ?Sized> Rich for $pointer {
-            fn bundle(&self) -> Bundle {
-                (**self).bundle()
-            }
-        })*
-    };
-}
-
-shown_as_what_is_inside!(&T, Box<T>, std::rc::Rc<T>, std::sync::Arc<T>);
-
-/// An output that was built by hand.
-impl Rich for Bundle {
-    fn bundle(&self) -> Bundle {
-        self.clone()
-    }
-}
-
-/// The unit value shows nothing, so a cell may end in `if`, `for` or a function call.
-impl Rich for () {
-    fn bundle(&self) -> Bundle {
-        Bundle::default()
-    }
-}
-
-/// Types that [`display`] can show: all that implement [`Rich`], and types of other libraries, such
-/// as data frames. The compiler finds `By`, which distinguishes the two.
-pub trait Shows<By> {
-    /// Returns the formats in which the value is shown.
-    fn forms(&self) -> Bundle;
-}
-
-/// Marks types that implement [`Rich`].
-#[derive(Debug)]
-pub struct ByRich;
-
-impl<T: Rich + ?Sized> Shows<ByRich> for T {
-    fn forms(&self) -> Bundle {
-        self.bundle()
-    }
-}
-
-/// An output that can be replaced later, also from another cell; returned by [`display`].
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Handle {
-    id: String,
-}
-
-impl Handle {
-    /// Replaces the output by another value.
-    pub fn update<By>(&self, value: impl Shows<By>) {
-        let bundle = value.forms();
-        if in_a_cell() {
-            send(&Message::Update { media: media(&bundle), id: self.id.clone() });
-        } else {
-            print(&bundle);
-        }
-    }
-}
-
-/// A handle shows nothing, so a cell may end in `display(..)`.
-impl Rich for Handle {
-    fn bundle(&self) -> Bundle {
-        Bundle::default()
-    }
-}
-
-/// Shows a value below the cell immediately; a cell may show several. The last expression of a cell
-/// is shown without it. Keep the returned handle to replace the output later.
-///
-/// ```
-/// # use pillars::prelude::*;
-/// let status = display("running");
-/// status.update("done");
-/// ```
-pub fn display<By>(value: impl Shows<By>) -> Handle {
-    let bundle = value.forms();
-    let handle = Handle { id: next_id() };
+/// Shows an output, and returns the id by which it can be replaced.
+#[doc(hidden)]
+pub fn show(bundle: &Bundle) -> String {
+    let id = next_id();
     if in_a_cell() {
-        send(&Message::Display { media: media(&bundle), id: Some(handle.id.clone()) });
+        send(&Message::Display { media: media(bundle), id: Some(id.clone()) });
     } else {
-        print(&bundle);
+        print(bundle);
     }
-    handle
+    id
+}
+
+/// Replaces the output with this id.
+#[doc(hidden)]
+pub fn replace(id: &str, bundle: &Bundle) {
+    if in_a_cell() {
+        send(&Message::Update { media: media(bundle), id: id.to_owned() });
+    } else {
+        print(bundle);
+    }
 }
 
 /// The number of the cell's run, which the engine assigns, and the number of outputs with an id in
@@ -175,7 +97,8 @@ pub(crate) fn run() -> u64 {
 }
 
 /// Whether the cell has run before, in a process that has crashed. Its outputs are already shown.
-pub(crate) fn runs_again() -> bool {
+#[doc(hidden)]
+pub fn runs_again() -> bool {
     AGAIN.load(Ordering::Relaxed)
 }
 
@@ -206,7 +129,8 @@ pub fn clear_output(wait: bool) {
 }
 
 /// Sends a bundle as the cell's result. An empty one is not sent.
-pub(crate) fn show_result(bundle: &Bundle) {
+#[doc(hidden)]
+pub fn show_result(bundle: &Bundle) {
     if bundle.data.is_empty() {
         return;
     }
@@ -254,7 +178,8 @@ pub(crate) fn runs(begun: bool) {
 
 /// Keeps other threads from printing until the result is dropped. A forked process would otherwise
 /// inherit a lock that nobody releases.
-pub(crate) fn hold_streams() -> impl Sized {
+#[doc(hidden)]
+pub fn hold_streams() -> impl Sized {
     (std::io::stdout().lock(), std::io::stderr().lock())
 }
 
@@ -278,11 +203,13 @@ pub(crate) fn flush_while_cells_run(chore: fn()) {
 }
 
 /// Whether this process runs the cells of the stock evcxr kernel.
-pub(crate) fn in_evcxr() -> bool {
+#[doc(hidden)]
+pub fn in_evcxr() -> bool {
     !in_a_cell() && std::env::var_os("EVCXR_IS_RUNTIME").is_some()
 }
 
-pub(crate) fn in_a_cell() -> bool {
+#[doc(hidden)]
+pub fn in_a_cell() -> bool {
     std::env::var_os("PILLARS_CELL").is_some()
 }
 

@@ -2,8 +2,8 @@
 //! every tenth of a second.
 
 use crate::display;
+use pillars_core::progress::{Listener, Task, Told, listen, sign};
 use pillars_ipc as protocol;
-use pillars_models::tools::progress::{Listener, Task, Told, listen, sign};
 
 /// Registers the signal by which the engine asks for a report.
 pub(crate) fn watch_signs() {
@@ -67,7 +67,7 @@ impl<I: Iterator> Iterator for Progress<I> {
     type Item = I::Item;
 
     fn next(&mut self) -> Option<I::Item> {
-        pillars_models::tools::interrupt::tick();
+        pillars_core::interrupt::tick();
         // An item is done when the next one is asked for.
         if std::mem::replace(&mut self.begun, true) {
             self.task.step();

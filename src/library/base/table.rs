@@ -14,8 +14,8 @@ mod times;
 use crate::display::{Bundle, Rich};
 use crate::text::with_collapsed_hint;
 use grid::Grid;
-use pillars_models::tools::columns::{Column as Values, Columns};
-use pillars_models::tools::number::grouped;
+use pillars_core::columns::{Column as Values, Columns};
+use pillars_core::number::grouped;
 use std::any::Any;
 use std::sync::Arc;
 
@@ -158,13 +158,15 @@ impl Table {
     }
 
     /// Adds notes that stand below the table.
-    pub(crate) fn noted(mut self, notes: &[impl ToString]) -> Self {
+    #[doc(hidden)]
+    pub fn noted(mut self, notes: &[impl ToString]) -> Self {
         self.notes.extend(notes.iter().map(ToString::to_string));
         self
     }
 
     /// Prints a note, and keeps it for the lines below the table.
-    pub(crate) fn warn(mut self, note: String) -> Self {
+    #[doc(hidden)]
+    pub fn warn(mut self, note: String) -> Self {
         println!("{note}");
         self.notes.push(note);
         self

@@ -7,12 +7,15 @@ pub mod checks;
 pub mod columns;
 pub mod deadline;
 pub mod doubt;
+pub mod holds;
 pub mod interrupt;
 pub mod latency;
 pub mod log_entry;
 pub mod number;
 pub mod numbering;
 pub mod popularity;
+#[doc(hidden)]
+pub mod printing;
 pub mod process;
 pub mod progress;
 #[doc(hidden)]

@@ -37,17 +37,7 @@
 
 #![cfg_attr(not(unix), allow(dead_code, reason = "the modules that need a kernel use the rest"))]
 
-// Such a library would notice no effects, and a recovery would repeat them all.
-#[cfg(all(pillars_kernel, not(feature = "notebook")))]
-compile_error!("the program `pillars` is older than these sources: install it again from them");
-
-// What readers call.
-#[cfg(unix)]
-mod ask;
 pub mod chart;
-#[cfg(unix)]
-mod comm;
-mod content;
 pub mod display;
 #[cfg(all(unix, not(pillars_kernel)))]
 mod evcxr;
@@ -56,87 +46,52 @@ mod fields;
 pub mod interact;
 #[cfg(unix)]
 pub mod labs;
-mod layout;
 pub mod outage;
 pub mod prelude;
 #[cfg(unix)]
 pub mod processes;
 #[cfg(unix)]
-mod progress;
-#[cfg(unix)]
 pub mod real;
+#[path = "../base/rich/mod.rs"]
+mod rich;
 mod runs;
-mod show;
-pub mod table;
-
-// What runs cells. Compiled cells and the engine name these modules, so the folder is no part of their paths.
 #[cfg(unix)]
-#[path = "runtime/allocator.rs"]
-pub mod allocator;
-#[cfg(unix)]
-#[path = "runtime/builds.rs"]
-mod builds;
-#[cfg(unix)]
-#[path = "runtime/calls.rs"]
-mod calls;
-#[cfg(unix)]
-#[path = "runtime/cell/mod.rs"]
-pub mod cell;
-#[cfg(unix)]
-#[path = "runtime/effects.rs"]
-mod effects;
-#[cfg(unix)]
-#[path = "runtime/fault.rs"]
-mod fault;
-#[cfg(unix)]
-#[path = "runtime/harness.rs"]
-pub mod harness;
-#[cfg(unix)]
-#[path = "runtime/hash_keys.rs"]
-mod hash_keys;
-#[cfg(all(target_os = "linux", feature = "notebook"))]
-#[path = "runtime/hashing.rs"]
-mod hashing;
-#[cfg(unix)]
-#[path = "runtime/inputs.rs"]
-mod inputs;
-#[cfg(unix)]
-#[path = "runtime/own_files.rs"]
-mod own_files;
-#[cfg(unix)]
-#[doc(hidden)]
-#[path = "runtime/print_macros.rs"]
-pub mod print_macros;
-#[cfg(target_os = "linux")]
-#[path = "runtime/prints.rs"]
-mod prints;
-#[cfg(unix)]
-#[path = "runtime/requests.rs"]
-mod requests;
-#[cfg(unix)]
-#[path = "runtime/runner.rs"]
-pub mod runner;
-#[cfg(unix)]
-#[path = "runtime/scope.rs"]
-pub mod scope;
-#[cfg(all(target_os = "linux", feature = "notebook"))]
-#[path = "runtime/stdin.rs"]
-mod stdin;
-#[path = "runtime/style.rs"]
-pub mod style;
-#[cfg(unix)]
-#[path = "runtime/surroundings.rs"]
-mod surroundings;
-#[cfg(unix)]
-#[path = "runtime/waits/mod.rs"]
-mod waits;
-#[cfg(unix)]
-#[path = "runtime/warm.rs"]
 pub mod warm;
 
+#[cfg(unix)]
+pub mod cell {
+    //! The runtime of a cell. The code that the engine generates around a cell calls it; users do not need it.
+
+    pub use pillars_base::cell::*;
+
+    pub mod show {
+        //! Shows the value of a cell's last expression.
+
+        pub use crate::rich::result::ViaRich;
+        pub use pillars_base::cell::show::*;
+    }
+}
+
+#[cfg(unix)]
+pub mod scope {
+    //! The prelude of a cell: that of the standard library and the names of this library.
+
+    pub use crate::prelude::*;
+    #[cfg(not(target_os = "linux"))]
+    pub use pillars_base::print_macros::{dbg, eprint, eprintln, print, println};
+    pub use std::prelude::rust_2024::*;
+}
+
+#[cfg(unix)]
+use pillars_base::{builds, fault};
 use pillars_charts::text;
 
-pub use chart::plotters;
+#[cfg(unix)]
+#[doc(hidden)]
+pub use pillars_base::it;
+#[cfg(unix)]
+pub use pillars_base::{allocator, harness, runner};
+pub use pillars_base::{plotters, style, table};
 /// The crate behind [`prelude::json!`]: `use pillars::serde_json::Value;`.
 pub use serde_json;
 

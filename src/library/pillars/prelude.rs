@@ -1,13 +1,9 @@
 //! The names that every cell has in scope.
 
-#[cfg(unix)]
-pub use crate::ask::{input, password};
-pub use crate::chart::{
-    Chart, Diagram, HeatMap, Mark, Panels, QueueAnimation, SpaceTimeDiagram, Stepper, Timeline,
-};
-#[cfg(unix)]
-pub use crate::comm::{Comm, CommMessage, comm_target};
-pub use crate::content::{Html, Json, Markdown, Png, Svg};
+// The engine reads this file: a cell that uses a name from below waits for the whole library, and others only for the base.
+pub use pillars_base::prelude::*;
+
+pub use crate::chart::{SpaceTimeDiagram, Stepper};
 pub use crate::control::bucket;
 pub use crate::control::operations::{
     AlertRun, ClassRun, Cluster, ClusterRun, Coordinated, Coordination, Offer, PlacementPolicy,
@@ -20,14 +16,12 @@ pub use crate::control::{
     ScaledSurvey, Scaler, Seen, Service, SheddingPolicy, Spread, Swim, Timeout, TokenBucket,
     Unstable, Watched,
 };
-pub use crate::display::{Bundle, Handle, Rich, clear_output, display};
+pub use crate::display::{Handle, Rich, display};
 #[cfg(all(unix, not(pillars_kernel)))]
 pub use crate::evcxr::InEvcxr as _;
 pub use crate::experiment::{
-    Animate as _, AnimateSimulation as _, AnswerSheet, BalancerTables as _, ChainDiagram as _,
-    FittedChart as _, HistoryTimeline as _, MeasureTables as _, Measures as _, NextSteps, OverTime,
-    QueueTables as _, RetryStormTables as _, Rules, RulesCheck, SurveyTimeline as _, Sweep,
-    Timed as _, about, arithmetic, between, claim, claims, exercise, sweep,
+    HistoryTimeline as _, Measures as _, NextSteps, OverTime, Rules, RulesCheck, SurveyTables as _,
+    SurveyTimeline as _, Timed as _,
 };
 pub use crate::intelligence::{
     Abr, Admission, Alarm, ArmStatistics, AverageRunLength, Bandit, BanditPolicy, BanditSurvey,
@@ -35,25 +29,14 @@ pub use crate::intelligence::{
     HealingTheory, LimitSurvey, LimitTheory, LimitWindow, Playback, PlaybackSurvey, PlayerView,
     Redundancy, RunLengths, Video, Watcher,
 };
-pub use crate::interact::{LiveView, Play as _, choice, slider};
+pub use crate::interact::{LiveView, Play as _};
 #[cfg(unix)]
 pub use crate::interact::{explore, interact};
 pub use crate::outage::{FindOutage as _, OutageSearch};
 #[cfg(unix)]
 pub use crate::processes::{Deployment, RunSystem as _, Unanswered};
-#[cfg(unix)]
-pub use crate::progress::{Progress, progress};
 pub use crate::request::{PathSurvey, RequestPath};
 pub use crate::runs::transcript::Transcribe as _;
-pub use crate::state::placement::{
-    BloomFilter, Cache, CountMin, HotKeys, MerkleTree, Placement, Popularity, Resharding,
-    ring_deviation, stable_hash,
-};
-pub use crate::state::quorum::{
-    Failures, Goal, Node, QuorumError, QuorumSystem, Quorums, ReadFraction, Strategy, choose,
-    majority, votes,
-};
-pub use crate::state::staleness::{Configuration, Latency, Pbs, Wars};
 pub use crate::stores::paxos::{
     ConsensusCall, ConsensusReply, ConsensusSpec, MultiPaxos, Paxos, PaxosFlaw, command_messages,
     decision_messages,
@@ -63,7 +46,6 @@ pub use crate::stores::raft::{FaultSchedule, Raft, RaftFlaw, RaftSpec};
 pub use crate::stores::{
     Abd, Dynamo, LastWriterWins, MultiValue, MultiValueRegister, OrSet, PnCounter, SetState,
 };
-pub use crate::table::{CsvFile, LogFile, ReadTable as _, Table};
 pub use crate::tools::actor::{
     Actor, Committed, Context, Log, NoClients, Payload, Property, Replay, States, System,
     Transaction, TransactionSpec,
@@ -78,16 +60,9 @@ pub use crate::tools::consistency::{
     RegisterCall, RegisterHistory, RegisterReply, RegisterSpec, Sequential, SessionReport, SetCall,
     SetReply, SetSpec, Specification, StaleRead, Verdict, Violation,
 };
-pub use crate::tools::doubt::with_doubts;
 pub use crate::tools::fuzz::{Consistency, FaultKind, Liveness};
 pub use crate::tools::isolation::{Anomaly, IsolationLevel, Transactions};
 pub use crate::tools::model_check::{Model, ModelChecker};
-pub use crate::tools::process::{Gauge, Resource, Simulation, Statistics};
-pub use crate::tools::sim::{
-    Calendar, Distribution, Estimate, Exponential, Histogram, Rng, Trials, batch_means, mser5,
-    quantile_interval, replicate, replicate_until,
-};
-pub use crate::tools::theory::TheoryError;
 pub use crate::truth::agreement::{BenOr, Valency, Voters, Voting, ben_or_rounds};
 pub use crate::truth::byzantine::{
     OralMessages, confirmations_needed, double_spend, double_spend_poisson, simulate_double_spend,
@@ -99,26 +74,8 @@ pub use crate::truth::time::{
     VectorClock,
 };
 pub use crate::truth::transactions::{Program, Store, TransactionWorkload};
-pub use crate::work::{
-    Arrivals, Backoff, Balancer, Customer, Discipline, Estimates, Fanout, Finding, FittedCurve,
-    FittedLog, ForkJoin, Jitter, LoadBalancingPolicy, MapReduce, MarkovChain, Network, Queue,
-    Racks, Reads, RequestLog, RetryStorm, Scalability, Serverless, Servers, StateDistribution,
-    Station, Theory, Trust, amdahl, erlang_b, erlang_c, fair_shares, great_circle, gustafson,
-    halfin_whitt, mva, power_of_d,
-};
-
-// Common names of the standard library.
-pub use std::cmp::{max, min};
-pub use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap, HashSet, VecDeque};
-pub use std::sync::Arc;
 
 pub use crate::data;
-
-/// Creates a JSON value: `json!({ "rho": 0.5 })`.
-pub use serde_json::json;
-
-/// The plotting library, for drawings of your own.
-pub use crate::chart::plotters;
 
 #[cfg(test)]
 #[path = "prelude_tests.rs"]

@@ -23,10 +23,7 @@ pub mod actor {
     pub mod runtime {
         //! What a program needs to run nodes outside a simulation, as `System::run` does.
 
-        pub use crate::actor::{
-            Change, Event, Node, Output, Surroundings, Value, is_replaying, takes_print,
-        };
-        pub use crate::cluster::note_place_of_panic;
+        pub use crate::actor::{Change, Event, Node, Output, Surroundings, Value};
     }
 }
 
@@ -45,8 +42,8 @@ pub mod cluster {
     };
     #[doc(hidden)]
     pub use crate::cluster::{
-        Conditions, Misses, Spread, Visibility, judge, measured_here, note_place_of_panic,
-        observed, overloaded_disk, unordered,
+        Conditions, Misses, Spread, Visibility, judge, measured_here, observed, overloaded_disk,
+        unordered,
     };
 }
 

@@ -42,6 +42,8 @@ pub enum Job {
     Release(Vec<String>),
     /// Change the folder and the environment, as a cell did that is not replayed.
     Enter(Surroundings),
+    /// Load this library for all later cells. It extends the one with which the process has started.
+    Extend(PathBuf),
     /// Handle a comm message from the front end.
     Comm(Comm),
 }
@@ -88,6 +90,7 @@ impl Request {
             Job::AllowEffects(runs) => json!({ "run": self.run, "allow": runs }),
             Job::Release(keys) => json!({ "run": self.run, "release": keys }),
             Job::Enter(surroundings) => json!({ "run": self.run, "enter": surroundings.to_json() }),
+            Job::Extend(library) => json!({ "run": self.run, "extend": library.to_string_lossy() }),
             Job::Comm(comm) => json!({ "run": self.run, "comm": comm.to_json() }),
         }
     }
@@ -99,6 +102,7 @@ impl Request {
             None if let Some(runs) = told.get("allow") => Job::AllowEffects(
                 runs.as_array().map(|it| it.iter().flat_map(Value::as_u64).collect()),
             ),
+            None if let Some(library) = told["extend"].as_str() => Job::Extend(library.into()),
             None if let Some(keys) = told["release"].as_array() => {
                 Job::Release(keys.iter().filter_map(|key| Some(key.as_str()?.into())).collect())
             }
@@ -206,6 +210,7 @@ mod tests {
             Job::AllowEffects(None),
             Job::AllowEffects(Some(vec![2])),
             Job::Enter(Surroundings::default()),
+            Job::Extend("libpillars.so".into()),
             Job::Release(vec!["2 x".to_owned()]),
             Job::Comm(comm),
         ] {

@@ -50,7 +50,7 @@ mod threads;
 pub use copies::{close_all_but, discard_output, fork, go_on_after_fork, wait_for};
 #[cfg(target_os = "linux")]
 pub use effects::{Aspect, Effect, Observer, thread_label, watch_effects};
-pub use libraries::{Loaded, address_of, load, symbol_at, unbuffer_c_output};
+pub use libraries::{Loaded, address_of, load, load_for_all, symbol_at, unbuffer_c_output};
 pub use processes::{Lifeline, Process, children, end_this_with_parent, memory_of, processes};
 pub use redirect::Image;
 pub use servers::{Warden, listened_to_by, without_root, working_in};

@@ -1,6 +1,6 @@
 //! Loads dynamic libraries, and prepares the C library for code that cells load.
 
-use std::ffi::{CStr, CString, c_void};
+use std::ffi::{CStr, CString, c_int, c_void};
 use std::ptr::null_mut;
 
 /// A loaded dynamic library, which is never unloaded.
@@ -15,9 +15,26 @@ pub struct Loaded(*mut c_void);
 /// # Safety
 /// The library's code that runs at load time must be sound.
 pub unsafe fn load(path: &str) -> Result<Loaded, String> {
+    // SAFETY: the caller's promise.
+    unsafe { open(path, libc::RTLD_LOCAL) }
+}
+
+/// Like [`load`], but the symbols are visible to all libraries that are loaded later.
+///
+/// # Errors
+/// The message of `dlerror`.
+///
+/// # Safety
+/// As for [`load`].
+pub unsafe fn load_for_all(path: &str) -> Result<Loaded, String> {
+    // SAFETY: the caller's promise.
+    unsafe { open(path, libc::RTLD_GLOBAL) }
+}
+
+unsafe fn open(path: &str, scope: c_int) -> Result<Loaded, String> {
     let path = CString::new(path).map_err(|error| error.to_string())?;
     // SAFETY: `path` is a valid C string, and the caller guarantees that the library's initialisers are sound.
-    let library = unsafe { libc::dlopen(path.as_ptr(), libc::RTLD_NOW | libc::RTLD_LOCAL) };
+    let library = unsafe { libc::dlopen(path.as_ptr(), libc::RTLD_NOW | scope) };
     if library.is_null() { Err(load_error()) } else { Ok(Loaded(library)) }
 }
 

@@ -64,7 +64,7 @@ impl Linker {
         // The linker can leave a function for the loader to find, but not a thread-local variable, such as the keys of a
         // `HashMap`. So it must see the libraries that define such variables.
         let standard = standard_file(library.toolchain(), "libstd-", ".dylib");
-        let libraries = [library.file()].into_iter().chain(standard).collect();
+        let libraries = library.files().into_iter().chain(standard).collect();
         Ok(Self { system: System::MacOs, program: "cc".into(), arguments, libraries })
     }
 

@@ -89,12 +89,14 @@ fn assume(
         session.definitions.macro_writes_items(name)
     });
 
-    // Only a run can add a crate, wait for polars or write an included file.
+    // Only a run can add a crate, wait for a library or write an included file.
     let of_polars = session.polars_in_cell(&parts);
     let lacks_polars =
         session.definitions.polars.is_none() && of_polars.iter().any(|it| polars::is_certain(it));
+    let lacks_library = compiler.library().is_base() && super::base::needs_more(&parts, &session);
     if !parts.commands.is_empty()
         || !parts.extern_crates.is_empty()
+        || lacks_library
         || lacks_polars
         || uses_files_or_env(&cell.code)
     {

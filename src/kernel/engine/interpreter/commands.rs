@@ -257,6 +257,7 @@ impl Rust {
     /// Adds the crates of successive `:dep` lines.
     fn add_crates(&mut self, lines: &str, io: &dyn CellIo) -> Result<(), CellError> {
         self.start(Some(io))?;
+        self.leave_base(true, io)?;
         let lines = lines.lines().map(|line| line.strip_prefix(DEP).unwrap_or(line).trim());
         let mut others = vec![];
         for line in lines {

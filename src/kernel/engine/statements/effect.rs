@@ -60,10 +60,11 @@ impl Compiled<'_> {
     /// The type with this key in the listing.
     pub fn type_of(&self, key: &str) -> Option<String> {
         let listed = self.session.definitions.qualified(self.types.get(key)?);
-        // The library with polars has another crate name, but cells import both libraries as `pillars`. The errors of
+        // The base and the library with polars have other crate names, but cells import each as `pillars`. The errors of
         // channels are listed under a path that is unstable.
         Some(
             listed
+                .replace("pillars_base::", "pillars::")
                 .replace("pillars_polars::", "pillars::")
                 .replace("std::sync::mpmc::", "std::sync::mpsc::"),
         )

@@ -25,7 +25,7 @@ pub use ::plotters::*;
 pub mod prelude {
     pub use super::VerticalBars as _;
     pub use ::plotters::prelude::*;
-    pub use pillars_models::tools::sim::Histogram;
+    pub use pillars_core::sim::Histogram;
 }
 
 use ::plotters::prelude::{Cartesian2d, ChartContext, DiscreteRanged, DrawingBackend, Ranged};
@@ -43,4 +43,4 @@ pub trait VerticalBars {
     }
 }
 
-impl VerticalBars for pillars_models::tools::sim::Histogram {}
+impl VerticalBars for pillars_core::sim::Histogram {}

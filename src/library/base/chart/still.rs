@@ -10,10 +10,10 @@ use plotters::prelude::{Circle, Color, DrawingArea, PathElement, RGBColor};
 pub const WIDTH: i32 = 1280;
 
 pub struct Still {
-    pub(super) sheet: Sheet,
-    pub(super) height: i32,
-    pub(super) words: String,
-    pub(super) caption: String,
+    pub sheet: Sheet,
+    pub height: i32,
+    pub words: String,
+    pub caption: String,
 }
 
 impl Picture for Still {

@@ -26,7 +26,7 @@ pub(crate) fn end_cell() {
 }
 
 /// The same output, followed by those of the doubts that it does not show yet.
-pub(crate) fn doubted(bundle: Bundle, doubts: &[Doubt]) -> Bundle {
+pub fn doubted(bundle: Bundle, doubts: &[Doubt]) -> Bundle {
     doubts.iter().fold(bundle, |bundle, doubt| {
         let text = bundle.text("text/plain").unwrap_or_default();
         if text.contains(&doubt.sentence) {

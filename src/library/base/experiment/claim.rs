@@ -4,40 +4,10 @@
 use super::ticks::{GREEN, GREY, Held, badge, tick};
 use crate::display::{Bundle, Rich, display};
 use crate::text::content;
+use pillars_core::doubt::provenance;
+use pillars_core::holds::Holds;
+use pillars_core::number::short;
 use pillars_ipc::{ALL_CLAIMS, CLAIM};
-use pillars_models::tools::doubt::provenance;
-use pillars_models::tools::number::short;
-
-/// A condition that [`claim`] and [`exercise`] can check. All but a plain `bool` also report what
-/// was found:
-///
-/// - a [`Check`] made by [`about`] or [`between`], or an array of checks that must all pass;
-/// - a pair of a `bool` and a text, such as `(stale == 0, format!("{stale} reads are stale"))`;
-/// - the result of the fuzzer or the model checker, or a replayed schedule;
-/// - the verdict on a history, which fails also if no operation was answered.
-pub trait Holds {
-    /// Returns whether the condition holds, and a text with the value found, which is empty for a
-    /// `bool`.
-    fn verdict(&self) -> (bool, String);
-}
-
-impl Holds for bool {
-    fn verdict(&self) -> (bool, String) {
-        (*self, String::new())
-    }
-}
-
-impl<Text: AsRef<str>> Holds for (bool, Text) {
-    fn verdict(&self) -> (bool, String) {
-        (self.0, self.1.as_ref().to_owned())
-    }
-}
-
-impl<T: Holds> Holds for &T {
-    fn verdict(&self) -> (bool, String) {
-        T::verdict(self)
-    }
-}
 
 /// A value and the range in which it is expected; made by [`about`] and [`between`].
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -66,15 +36,6 @@ impl Holds for Check {
         };
         let found = short(found, digits);
         ((least..=most).contains(&self.found), format!("found {found}, expected {expected}"))
-    }
-}
-
-/// All checks must pass.
-impl<const N: usize> Holds for [Check; N] {
-    fn verdict(&self) -> (bool, String) {
-        let failed = self.iter().map(Holds::verdict).filter(|(holds, _)| !holds);
-        let told: Vec<String> = failed.map(|(_, told)| told).collect();
-        (told.is_empty(), told.join("; "))
     }
 }
 

@@ -313,7 +313,7 @@ mod tests {
             measured.borrow_mut().push(x);
             (
                 Estimate { mean: x * x / 3.0, half_width: 1e-3 / x, n: 20 },
-                Vec::from_iter(pillars_models::tools::sim::steady::overload(x)),
+                Vec::from_iter(pillars_core::sim::steady::overload(x)),
             )
         };
         let all = measured_in(folder, "squares-0a", part, xs, &mut square);

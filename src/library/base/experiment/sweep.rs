@@ -10,8 +10,8 @@ use crate::table::Table;
 use crate::text::some_of;
 use crate::tools::doubt::{Doubt, gathered, provenance};
 use crate::tools::sim::Estimate;
-use pillars_models::tools::number::short;
-use pillars_models::tools::progress::Task;
+use pillars_core::number::short;
+use pillars_core::progress::Task;
 
 /// The results of varying one parameter, made by [`sweep`]: one or more series with a number for
 /// each value of the parameter. A cell shows them as a table, and [`Sweep::chart`] draws them.

@@ -1,15 +1,10 @@
 //! Results of the models as tables. The models know no tables; these traits add the methods that
 //! return them.
 
-use super::over_time::Overview;
-use crate::control::{OutageSurvey, Scaled, Spread};
 use crate::display::{Bundle, Rich};
-use crate::intelligence::BanditSurvey;
-use crate::intelligence::Playback;
-use crate::request::PathSurvey;
 use crate::table::Table;
-use crate::tools::cluster::{Measured, ScenarioResults, Workload};
-use crate::tools::doubt::{Cause, Doubt, with_doubts};
+use crate::tools::columns::Columns;
+use crate::tools::doubt::{Doubt, with_doubts};
 use crate::tools::process::Statistics;
 use crate::tools::sim::Estimate;
 use crate::work::{Balancer, Estimates, Flow, Queue, RetryStorm, Theory, TheoryError};
@@ -92,32 +87,26 @@ impl RetryStormTables for RetryStorm {
     }
 }
 
-/// Adds `table` to the results of simulations and formulas.
+/// Adds `table` to the results of simulated queues and of formulas.
 pub trait MeasureTables {
-    /// Returns the result as a table: for a queue one row for each measure, for a network one row
-    /// for each station, and for results over time one row for each interval.
+    /// Returns the result as a table: for a queue one row for each measure, and for a network one
+    /// row for each station.
     fn table(&self) -> Table;
 }
 
-impl MeasureTables for PathSurvey {
-    fn table(&self) -> Table {
-        self.columns().clone().into()
-    }
-}
-
-impl Rich for PathSurvey {
-    fn bundle(&self) -> Bundle {
-        self.table().bundle()
-    }
+/// The columns of a result as a table, with the warnings about them as its notes.
+#[doc(hidden)]
+pub fn with_warnings(columns: &dyn Fn() -> Columns) -> Table {
+    let (columns, doubts) = with_doubts(columns);
+    doubts.iter().for_each(Doubt::raise);
+    Table::from(columns).noted(&doubts)
 }
 
 macro_rules! tables_of_columns {
     ($($measured:ty),* $(,)?) => {$(
         impl MeasureTables for $measured {
             fn table(&self) -> Table {
-                let (columns, doubts) = with_doubts(|| self.columns());
-                doubts.iter().for_each(Doubt::raise);
-                Table::from(columns).noted(&doubts)
+                with_warnings(&|| self.columns())
             }
         }
 
@@ -129,18 +118,7 @@ macro_rules! tables_of_columns {
     )*};
 }
 
-tables_of_columns!(
-    Theory,
-    Estimates,
-    Statistics,
-    Flow<f64>,
-    Flow<Estimate>,
-    Scaled,
-    OutageSurvey,
-    Spread,
-    BanditSurvey,
-    Playback,
-);
+tables_of_columns!(Theory, Estimates, Statistics, Flow<f64>, Flow<Estimate>,);
 
 impl MeasureTables for [Estimate] {
     fn table(&self) -> Table {
@@ -168,29 +146,6 @@ impl Rich for Vec<Estimate> {
     fn bundle(&self) -> Bundle {
         self.table().bundle()
     }
-}
-
-impl<O: Workload> Rich for ScenarioResults<O> {
-    fn bundle(&self) -> Bundle {
-        summary(self, Overview::of(self)).bundle()
-    }
-}
-
-/// What the checkers say about simulated runs, and what their clients saw.
-fn summary(runs: &Measured, overview: Overview) -> Table {
-    let wrong = runs.verdicts().iter().filter(|it| it.is_violation()).count();
-    let broken = runs.count() - runs.safe_runs();
-    // No column depends on whether the nodes had settled.
-    let mut doubts = runs.doubts().to_vec();
-    doubts.retain(|it| it.cause != Cause::StillChanging);
-    doubts.extend(overview.doubts.iter().cloned());
-    let table = Table::new("Simulated runs")
-        .counts("runs", &[runs.count()])
-        .counts("not linearizable", &[wrong])
-        .counts("undecided", &[runs.undecided()])
-        .counts("with a broken invariant", &[broken])
-        .numbers("messages per request", &[runs.messages().mean]);
-    overview.added_to(table).noted(&doubts)
 }
 
 /// A cell that ends in `theory()` needs no `unwrap`.

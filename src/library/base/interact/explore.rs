@@ -1,45 +1,14 @@
 //! Figures that follow controls without a kernel.
 
-use super::controls::{Controls, Part};
+use super::controls::Part;
 use super::panel::titled;
 use crate::chart::figure::on_screen;
 use crate::chart::{Chart, sharing};
-use crate::display::doubts::doubted;
-use crate::display::{self, Bundle, Shows, player};
+use crate::display::{self, Bundle, player};
 use crate::progress::labelled;
-use crate::tools::doubt::gathered;
 
 /// The largest number of figures; with more, the notebook would become too large.
 const MOST: usize = 1000;
-
-/// Shows controls and a figure below them that follows them. `draw` computes the figure for every
-/// position in advance, so the controls also work in a saved web page and while another cell runs.
-///
-/// `draw` gets the value of the control, or a tuple of values for several controls, and returns
-/// what is shown. Choose `interact` instead if there are many positions, or if a figure takes long.
-///
-/// The charts that `draw` returns keep their axes: axes with the same label cover the values of all
-/// positions. [`Chart::own_axes`] fits them to each position instead.
-///
-/// ```
-/// # use pillars::prelude::*;
-/// let loads = [0.5, 0.7, 0.9];
-/// explore(slider("service time (ms)", 1..=5, 1), |service| {
-///     let waits = loads.map(|load| f64::from(service) * load / (1.0 - load));
-///     Chart::new("Waiting").x("load").y("wait (ms)").line("wait", &loads, &waits)
-/// });
-/// ```
-///
-/// # Panics
-/// If the controls have more than 1,000 positions together.
-#[track_caller]
-pub fn explore<C: Controls, R: Shows<By>, By>(controls: C, mut draw: impl FnMut(C::Values) -> R) {
-    let parts = controls.parts();
-    show(&parts, count(&parts), &mut |at| {
-        let (value, doubts) = gathered(|| draw(controls.values(at)));
-        Box::new(move || doubted(gathered(|| value.forms()).0, &doubts))
-    });
-}
 
 /// A value that `draw` has returned, as the function that makes its output.
 type Value<'a> = Box<dyn Fn() -> Bundle + 'a>;
@@ -85,8 +54,11 @@ fn count(parts: &[Part]) -> usize {
     count as usize
 }
 
-fn show<'a>(parts: &[Part], count: usize, draw: &mut dyn FnMut(&[usize]) -> Value<'a>) {
-    let (still, figures) = figures(parts, count, draw);
+/// Draws the figure for every position of the controls, and shows the result.
+#[doc(hidden)]
+#[track_caller]
+pub fn explored<'a>(parts: &[Part], draw: &mut dyn FnMut(&[usize]) -> Value<'a>) {
+    let (still, figures) = figures(parts, count(parts), draw);
     let controls: Vec<_> = parts.iter().map(Part::for_player).collect();
     display::display(player::played(&controls, &figures, still));
 }
@@ -122,7 +94,7 @@ fn positions(parts: &[Part], mut number: usize) -> Vec<usize> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{choice, slider};
+    use super::super::{Controls, choice, explore, slider};
     use super::*;
     use crate::chart::figure::encoded_svg;
     use crate::display::Rich;

@@ -14,9 +14,9 @@ use std::collections::BTreeMap;
 pub const TARGET: &str = "pillars.moves";
 
 /// The most moves that are kept. Each is tried on the whole run before it.
-pub(super) const MOST: usize = 300;
+pub const MOST: usize = 300;
 
-pub(super) const UNREADABLE: &str = "The moves that are saved in this cell cannot be read. \
+pub const UNREADABLE: &str = "The moves that are saved in this cell cannot be read. \
                                      Your next move will replace them.";
 
 thread_local! {
@@ -46,7 +46,7 @@ pub fn receive(saved: &Value) {
 }
 
 /// What a reader has played in one view.
-pub(super) struct Moves {
+pub struct Moves {
     /// The steps or interventions with which the cell opened the view.
     pub opening: Vec<String>,
     /// Those that the view had after the reader's last move, followed by those that were not possible.
@@ -66,7 +66,7 @@ impl Moves {
 
 /// What a view is known by: its cell, and a name such as "board 1".
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Place {
+pub struct Place {
     cell: String,
     view: String,
 }
@@ -107,7 +107,7 @@ impl Place {
 }
 
 /// The output with the view's entry, for the extension to save. The entry `null` removes the saved one.
-pub(super) fn reported(place: Option<&Place>, output: Bundle) -> Bundle {
+pub fn reported(place: Option<&Place>, output: Bundle) -> Bundle {
     let Some(place) = place else { return output };
     let report = json!({ "cell": place.cell, "view": place.view, "entry": place.entry() });
     output.with_metadata("pillars_moves", report)

@@ -1,13 +1,14 @@
 //! How cells show the types of the language itself. For the usual types, the code is compiled here
 //! and not with each cell that ends in one.
 
-use crate::display::{Bundle, Rich};
+use super::Rich;
+use pillars_base::display::{Bundle, debugged};
 
 macro_rules! shown_by_debug {
     ($($type:ty),* $(,)?) => {
         $(impl Rich for $type {
             fn bundle(&self) -> Bundle {
-                crate::display::debugged(&self)
+                debugged(&self)
             }
         })*
     };

@@ -1,8 +1,8 @@
 //! Loads compiled cells and redirects their calls: those that wait or print to stand-ins, and those of a quick build to its
 //! optimised build once the engine has made that.
 
+use pillars_core::interrupt;
 use pillars_ipc::Replacement;
-use pillars_models::tools::interrupt;
 use pillars_unix::{Image, Loaded};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -16,7 +16,7 @@ static BUILDS: Mutex<Builds> = Mutex::new(Builds {
     adopted: BTreeSet::new(),
 });
 
-pub(crate) struct Builds {
+pub struct Builds {
     images: BTreeMap<PathBuf, Image>,
     /// The address of each stand-in and of each optimised function, by that of the function that it replaces.
     moved: BTreeMap<usize, usize>,
@@ -26,7 +26,7 @@ pub(crate) struct Builds {
 }
 
 /// The builds of this process. A thread that forks must hold them, so that no library is half loaded in the child.
-pub(crate) fn lock() -> MutexGuard<'static, Builds> {
+pub fn lock() -> MutexGuard<'static, Builds> {
     BUILDS.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -39,7 +39,7 @@ pub(crate) fn use_stand_ins() {
 }
 
 /// Switches to the optimised builds that have arrived. Returns whether none is awaited any more.
-pub(crate) fn update() -> bool {
+pub fn update() -> bool {
     let _paused = crate::allocator::paused(true);
     let mut builds = lock();
     for file in std::mem::take(&mut builds.awaited) {
@@ -56,7 +56,7 @@ pub(crate) fn update() -> bool {
 }
 
 /// Waits for the optimised builds of the running cell, for code whose results depend on its speed.
-pub(crate) fn wait() {
+pub fn wait() {
     while !update() {
         interrupt::tick();
         std::thread::sleep(Duration::from_millis(20));

@@ -1,9 +1,9 @@
 //! How a cell ends early: by a panic, an interrupt, or an error of this library.
 
 use crate::calls::Calls;
+use pillars_core::interrupt::{self, Interrupted};
+use pillars_core::printing::{is_replaying, note_place_of_panic};
 use pillars_ipc::{Fault, Place, location_of};
-use pillars_models::tools::actor::runtime::{is_replaying, note_place_of_panic};
-use pillars_models::tools::interrupt::{self, Interrupted};
 use std::any::Any;
 use std::panic::{self, Location, PanicHookInfo};
 use std::sync::{Mutex, PoisonError};
@@ -102,7 +102,7 @@ pub(crate) fn taken_panics() -> Vec<PanicNote> {
     std::mem::take(&mut *PANICS.lock().unwrap_or_else(PoisonError::into_inner))
 }
 
-pub(crate) fn payload_text(payload: &(dyn Any + Send)) -> String {
+pub fn payload_text(payload: &(dyn Any + Send)) -> String {
     match (payload.downcast_ref::<&str>(), payload.downcast_ref::<String>()) {
         (Some(text), _) => (*text).to_owned(),
         (_, Some(text)) => text.clone(),
@@ -117,12 +117,12 @@ struct Ended {
 }
 
 /// Ends the cell as an interrupt does.
-pub(crate) fn end_interrupted() -> ! {
+pub fn end_interrupted() -> ! {
     panic::resume_unwind(Box::new(Interrupted))
 }
 
 /// Ends the cell with this error.
-pub(crate) fn end_with(ename: &'static str, text: String) -> ! {
+pub fn end_with(ename: &'static str, text: String) -> ! {
     panic::resume_unwind(Box::new(Ended { ename, text }))
 }
 

@@ -1,7 +1,7 @@
 //! The printing macros of cells on systems where `prints.rs` cannot replace the functions behind those of the standard
 //! library. Through them, the text of a protocol's handlers stays with their steps.
 
-use pillars_models::tools::actor::runtime::takes_print;
+use pillars_core::printing::takes_print;
 use std::fmt::Arguments;
 
 pub use crate::{

@@ -77,7 +77,7 @@ fn run(Request { run, job }: Request) -> Result<(), String> {
     effects::begin_run(run);
     let (needs, library, replacements, origin, again, hash_key) = match job {
         Job::Cell { needs, library, replacements, origin, id, again, hash_key } => {
-            crate::interact::begin_cell(id);
+            kept::begin_cell(id);
             (needs, library, replacements, origin, again, hash_key)
         }
         Job::AllowEffects(runs) => {
@@ -91,6 +91,12 @@ fn run(Request { run, job }: Request) -> Result<(), String> {
         }
         Job::Enter(changed) => {
             cell::whole(|| surroundings::enter(&changed));
+            return Ok(());
+        }
+        Job::Extend(library) => {
+            // SAFETY: the library runs no code when it is loaded.
+            unsafe { pillars_unix::load_for_all(&library.to_string_lossy()) }?;
+            cell::whole(|| ());
             return Ok(());
         }
         Job::Comm(message) => {

@@ -5,8 +5,8 @@
 
 use crate::ask::ask;
 use crate::{display, fault};
+use pillars_core::interrupt;
 use pillars_ipc::Answer;
-use pillars_models::tools::interrupt;
 use std::ffi::{c_int, c_void};
 use std::sync::{Mutex, PoisonError};
 

@@ -3,7 +3,7 @@
 
 use super::{Table, Value};
 use crate::text::content;
-use pillars_models::tools::number::{common_places, grouped, significant, thousands};
+use pillars_core::number::{common_places, grouped, significant, thousands};
 
 /// A style that shrinks tables on a phone, so that their last columns stay on the screen. Text keeps its distance
 /// from numbers to its left.

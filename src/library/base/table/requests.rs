@@ -2,8 +2,8 @@
 
 use super::rows::{is_missing, truth};
 use super::{Table, Value};
-use pillars_models::tools::number::grouped;
-use pillars_models::work::RequestLog;
+use pillars_core::number::grouped;
+use pillars_work::RequestLog;
 
 /// The standard column with the times of the arrivals.
 const ARRIVAL: &str = "arrival";

@@ -1,7 +1,7 @@
 //! Chooses rows and columns, and derives a column from the others.
 
 use super::{Column, Table, Value};
-use pillars_models::tools::number::grouped;
+use pillars_core::number::grouped;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::sync::Arc;
 

@@ -5,7 +5,7 @@ use super::named_unit::unit_in;
 use super::rows::is_missing;
 use super::time_format::{DAY, Format, UNITS};
 use super::{Column, Table, Times, Value};
-use pillars_models::tools::number::grouped;
+use pillars_core::number::grouped;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;

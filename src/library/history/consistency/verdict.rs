@@ -1,6 +1,7 @@
 //! The result of a check for linearizability.
 
 use super::history::{History, rounded};
+use pillars_core::holds::{Holds, clause};
 use std::fmt::Display;
 
 /// The maximum number of operations that an explanation lists for a valid order.
@@ -137,5 +138,26 @@ impl Verdict {
                 )
             }
         }
+    }
+}
+
+/// Holds if the history is linearizable, and at least one of its operations was answered.
+impl Holds for Verdict {
+    fn verdict(&self) -> (bool, String) {
+        let found = match self {
+            _ if self.proves_nothing() => {
+                "the history proves nothing, because no operation was answered".to_owned()
+            }
+            Self::Linearizable { .. } => String::new(),
+            Self::Violation(it) => {
+                let note =
+                    it.note_on_jepsen().map_or_else(String::new, |it| format!("; {}", clause(it)));
+                format!("no order explains the first {} events of the history{note}", it.prefix)
+            }
+            Self::Unknown { .. } => {
+                "the checker reached its limit before it knew the answer".to_owned()
+            }
+        };
+        (found.is_empty(), found)
     }
 }

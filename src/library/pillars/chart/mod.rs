@@ -1,75 +1,17 @@
 //! Charts and diagrams, and the pictures of runs: space-time diagrams, and animations of queues and protocols.
 
-pub(crate) mod drawing;
-pub(crate) mod files;
 pub(crate) mod freshness;
 mod lanes;
-pub mod plotters;
-mod queues;
 mod spacetime;
 pub(crate) mod stepper;
-mod still;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
 mod text_tests;
 
-use crate::display::{Bundle, Rich};
-use pillars_charts::MOST_PANELS;
-use pillars_charts::{diagram, draw, label, meaning, pen, placing, scale, series, timeline, tips};
-pub(crate) use pillars_charts::{figure, sharing};
+pub(crate) use pillars_charts::figure;
+use pillars_charts::{diagram, draw, label, meaning, placing, timeline, tips};
 
-#[cfg(unix)]
-pub(crate) use pillars_charts::prepare_font;
-pub use pillars_charts::{Chart, Diagram, HeatMap, Mark, Panels, Square, Timeline};
-pub use queues::QueueAnimation;
+pub use pillars_base::chart::*;
 pub use spacetime::SpaceTimeDiagram;
 pub use stepper::{Recorded, Stepper};
-
-macro_rules! rich {
-    ($($figure:ty),*) => {
-        $(impl Rich for $figure {
-            fn bundle(&self) -> Bundle {
-                <$figure>::bundle(self)
-            }
-        })*
-    };
-}
-
-rich!(Chart, Diagram, HeatMap, Panels, Timeline);
-
-impl Rich for [Chart] {
-    fn bundle(&self) -> Bundle {
-        match self.len() {
-            0 => Bundle::plain("no charts"),
-            1..=MOST_PANELS => Panels::new("", self.to_vec()).bundle(),
-            count => Bundle::plain(format!(
-                "{count} charts, but a figure has room for at most {MOST_PANELS}; show each of them with `display`"
-            )),
-        }
-    }
-}
-
-impl Rich for Vec<Chart> {
-    fn bundle(&self) -> Bundle {
-        self[..].bundle()
-    }
-}
-
-impl<const N: usize> Rich for [Chart; N] {
-    fn bundle(&self) -> Bundle {
-        self[..].bundle()
-    }
-}
-
-impl Rich for (Chart, Chart) {
-    fn bundle(&self) -> Bundle {
-        <[Chart; 2]>::from(self.clone()).bundle()
-    }
-}
-
-impl Rich for (Chart, Chart, Chart) {
-    fn bundle(&self) -> Bundle {
-        <[Chart; 3]>::from(self.clone()).bundle()
-    }
-}

@@ -250,7 +250,7 @@ impl SpaceTimeDiagram {
     /// # Panics
     /// If showing the figure would.
     pub fn save(&self, path: impl AsRef<std::path::Path>) -> Result<(), String> {
-        super::files::save_as_printed(self, path.as_ref())
+        super::files::save_as_printed(&|| self.bundle(), path.as_ref())
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::words::{banner, folded, marked, note};
 use crate::chart::figure;
-use crate::chart::stepper::{Film, PROJECTOR, Recorded as _, Step, Stepper, Still};
+use crate::chart::stepper::{Film, PROJECTOR, Recorded as _, Step, Stepper, still_of};
 use crate::display::{Bundle, player};
 use crate::text::{content, counted, cut, with_collapsed_hint};
 use pillars_models::tools::actor::Replay;
@@ -114,7 +114,7 @@ impl Page {
     }
 
     fn picture(&mut self, film: &Film) -> String {
-        let still = Still::of_run(film);
+        let still = still_of(film);
         self.printed.get_or_insert_with(|| figure::bundle(&still));
         PROJECTOR.element(&film.json(), &figure::page(&still))
     }

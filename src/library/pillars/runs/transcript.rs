@@ -4,7 +4,7 @@ use super::page::verdict;
 use super::told::{Told, ToldRun, heading};
 use super::words::{folded, marked};
 use crate::chart::figure;
-use crate::chart::stepper::{MOST, PROJECTOR, Recorded as _, Still};
+use crate::chart::stepper::{MOST, PROJECTOR, Recorded as _, still_of};
 use crate::display::{Bundle, Rich, motion};
 use crate::fields::state;
 use crate::text::{content, counted, cut};
@@ -109,7 +109,7 @@ impl Transcript {
         let calls: String = self.0.calls().iter().map(|call| line(call, 0)).collect();
         format!(
             "{}{}<div class=\"pillars-transcript\" tabindex=\"0\" style=\"{LIST}\">{}{steps}</div>{}",
-            PROJECTOR.element(&shown, &figure::page(&Still::of_run(&film))),
+            PROJECTOR.element(&shown, &figure::page(&still_of(&film))),
             PROJECTOR.script(),
             self.omission().map(|it| line(&it, 0)).unwrap_or_default(),
             folded("The calls", &calls)

@@ -44,7 +44,7 @@ pub use setting::Setting;
 pub use trace::{Arrow, During, LocalEvent, SpaceTime};
 pub(crate) use trace::{arrow_label, brief};
 pub(crate) use turn::{Input, SYNC, Turn};
-pub use violation::{Broken, note_place_of_panic};
+pub use violation::Broken;
 pub(crate) use violation::{FLOODS, NO_INVENTION, PANICS, RETURNS, caught, panicked};
 pub(crate) use watched::{Debt, Seen, Watched};
 pub(crate) use workload::{

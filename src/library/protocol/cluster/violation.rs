@@ -1,9 +1,9 @@
 //! A violated safety property, and the properties that every protocol must have.
 
 use pillars_core::interrupt::{IS_REPORTED, Interrupted};
+use pillars_core::printing::place_of_panic;
 use pillars_core::watchdog::ENDLESS;
 use std::any::Any;
-use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 /// The promise of eventual consistency that a run can break before it has ended.
@@ -27,15 +27,6 @@ pub struct Broken {
     pub step: u64,
 }
 
-thread_local! {
-    static PLACE: Cell<Option<String>> = const { Cell::new(None) };
-}
-
-/// Notes the file and the line at which a handler of this thread panics. A panic hook calls this.
-pub fn note_place_of_panic(place: String) {
-    PLACE.set(Some(place));
-}
-
 /// Runs a handler. If it panics or does not return, the error is the broken property and the message. An interrupt by
 /// the user continues to unwind.
 pub(crate) fn caught<T>(handler: impl FnOnce() -> T) -> Result<T, (&'static str, String)> {
@@ -43,7 +34,7 @@ pub(crate) fn caught<T>(handler: impl FnOnce() -> T) -> Result<T, (&'static str,
     let result = catch_unwind(AssertUnwindSafe(handler));
     IS_REPORTED.set(outer);
     result.map_err(|payload| {
-        let place = PLACE.take().map(|place| format!(" (at {place})")).unwrap_or_default();
+        let place = place_of_panic().map(|place| format!(" (at {place})")).unwrap_or_default();
         let text = text_of(payload);
         let property = match text.as_str() {
             ENDLESS => RETURNS,

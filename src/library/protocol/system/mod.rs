@@ -1,5 +1,6 @@
 //! A system: nodes in their roles, their promises, and the things that can be done with them.
 
+mod conditions;
 mod probe;
 mod short_forms;
 

@@ -112,7 +112,7 @@ impl QueueAnimation {
     /// # Errors
     /// If the file has another extension, or cannot be written.
     pub fn save(&self, path: impl AsRef<Path>) -> Result<(), String> {
-        files::save_moving(self, &self.title, path.as_ref())
+        files::save_moving(&|| self.bundle(), &self.title, path.as_ref())
     }
 
     fn reel(&self) -> Reel<'_> {

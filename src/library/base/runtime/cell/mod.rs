@@ -13,8 +13,8 @@ pub use variables::*;
 
 use crate::display;
 use crate::fault::{self, fault_of, note_panic, place_of, taken_panics};
+use pillars_core::interrupt;
 use pillars_ipc::{Fault, Message, Outcome, Place};
-use pillars_models::tools::interrupt;
 use std::any::{Any, TypeId};
 use std::cell::RefCell;
 use std::fmt::Display;
@@ -22,8 +22,8 @@ use std::panic::{self, AssertUnwindSafe, Location};
 use std::sync::Once;
 use std::task::{Context, Poll};
 
-pub use pillars_models::tools::doubt::provenance;
-pub use pillars_models::tools::interrupt::{tick, tick_inline};
+pub use pillars_core::doubt::provenance;
+pub use pillars_core::interrupt::{tick, tick_inline};
 
 /// An error that the user's code returned by `?`: its text, and where it happened.
 pub struct Failure {
@@ -56,8 +56,8 @@ fn whole_erased(cell: &mut dyn FnMut()) {
     // An interrupt that arrived too late for an earlier cell must not stop this one.
     interrupt::clear();
     interrupt::was_met();
-    pillars_models::tools::progress::begin_cell();
-    pillars_models::tools::doubt::begin_cell();
+    pillars_core::progress::begin_cell();
+    pillars_core::doubt::begin_cell();
     // Panics of threads that an earlier cell left running are kept, and reported with this cell.
     fault::begin_cell();
     #[cfg(all(target_os = "linux", feature = "notebook"))]
@@ -190,7 +190,8 @@ fn run_erased(body: &mut dyn FnMut() -> Result<(), Failure>) {
 }
 
 /// Runs the user's code and returns the message of a panic, which does not end the cell.
-pub(crate) fn attempt<T>(body: impl FnOnce() -> T) -> Result<T, String> {
+#[doc(hidden)]
+pub fn attempt<T>(body: impl FnOnce() -> T) -> Result<T, String> {
     panic::catch_unwind(AssertUnwindSafe(body)).map_err(|payload| {
         let Fault { ename, evalue, .. } = fault_of(payload.as_ref());
         format!("{ename}: {evalue}")

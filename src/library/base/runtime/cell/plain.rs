@@ -5,7 +5,6 @@
 use super::provenance::{self, Scope};
 use super::{Failure, Place};
 use crate::display;
-use pillars_ipc::Message;
 use std::any::{Any, TypeId};
 use std::fmt::Debug;
 use std::pin::Pin;
@@ -69,5 +68,5 @@ pub fn pillars_show(value: &dyn Debug) {
 /// Reports that the cell's value has printed itself.
 #[unsafe(no_mangle)]
 pub fn pillars_shown() {
-    display::send(&Message::ShownByItself);
+    super::show::by_itself();
 }

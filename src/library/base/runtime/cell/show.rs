@@ -1,12 +1,13 @@
 //! Shows the value of a cell's last expression. It uses the first of these that the type has: a method `evcxr_display`
-//! (its own or from a user's trait), [`Rich`], or `Debug`.
+//! (its own or from a user's trait), `Rich`, or `Debug`.
 //!
 //! The choice is made by autoref specialisation in `(&(&value).evcxr_display()).show_as_result()`. The first call finds
 //! the type's own method if there is one. Otherwise it finds [`Offered`] on the reference, which wraps the value in
 //! [`Shown`]. The wrapper is never a reference itself, so the second call always tries `Rich` first, and finds `Debug`
 //! after one more autoref.
 
-use crate::display::{self, Bundle, Rich};
+use crate::display::{self, Bundle};
+pub use crate::rich::result::ViaRich;
 use pillars_ipc::Message;
 use std::any::type_name;
 use std::fmt::Debug;
@@ -33,28 +34,14 @@ impl<T: ?Sized> Offered for &T {
     }
 }
 
-/// Shows types that implement [`Rich`], and handles values that have printed themselves.
-pub trait ViaRich {
-    /// Shows the value as the cell's result.
-    fn show_as_result(&self);
-}
-
-impl<T: Rich + ?Sized> ViaRich for Shown<'_, T> {
-    fn show_as_result(&self) {
-        typed(self.0.bundle(), type_name::<T>());
-    }
-}
-
 /// Shows a bundle as the cell's result.
 pub fn result(bundle: &Bundle) {
     display::show_result(bundle);
 }
 
-/// A type's own `evcxr_display` returns `()`. The output that it printed is the cell's result.
-impl ViaRich for () {
-    fn show_as_result(&self) {
-        display::send(&Message::ShownByItself);
-    }
+/// Reports that the cell's value has printed itself.
+pub fn by_itself() {
+    display::send(&Message::ShownByItself);
 }
 
 /// The fallback for all other types with `Debug`. Method lookup finds it after one more autoref.
@@ -75,7 +62,8 @@ fn debug(value: &dyn Debug, type_name: &str) {
     typed(crate::display::debugged(value), type_name);
 }
 
+/// Shows the bundle of a value of this type as the cell's result.
 #[inline(never)]
-fn typed(bundle: Bundle, type_name: &str) {
+pub fn typed(bundle: Bundle, type_name: &str) {
     result(&crate::display::typed(bundle, type_name));
 }

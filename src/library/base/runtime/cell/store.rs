@@ -151,8 +151,9 @@ pub fn pillars_is_complete() -> bool {
 const CRATE: &str = "cell_";
 const DIGITS: usize = 12;
 
-/// Whether two type names differ only in the hashes of the user's crates.
+/// Whether two type names differ only in the hashes of the user's crates, or in their copy of the module `rich`.
 fn is_version(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(|it| it.replace("pillars_base::rich::", "pillars::rich::"));
     let mut parts = one.split(CRATE).zip(other.split(CRATE));
     let rest = |part: &str| part.get(DIGITS..).map(str::to_owned);
     one.matches(CRATE).count() == other.matches(CRATE).count()

@@ -6,7 +6,7 @@ pub(crate) mod standard;
 #[cfg(target_os = "linux")]
 pub(crate) mod threads;
 
-use pillars_models::tools::interrupt;
+use pillars_core::interrupt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Waker};
 

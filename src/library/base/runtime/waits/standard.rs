@@ -7,7 +7,7 @@
 //! Two of the functions are private. If one is not found under its known name, no wait can be interrupted.
 
 use super::locked;
-use pillars_models::tools::interrupt;
+use pillars_core::interrupt;
 use pillars_unix::Joinable;
 use std::sync::{Condvar, Mutex, OnceLock};
 use std::thread::{self, Thread};

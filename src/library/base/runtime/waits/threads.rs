@@ -1,6 +1,6 @@
 //! Spares the threads of earlier cells from an interrupt.
 
-use pillars_models::tools::interrupt;
+use pillars_core::interrupt;
 use pillars_unix::{DEPTH, Image, calls};
 use std::path::Path;
 use std::sync::{PoisonError, RwLock};

@@ -22,8 +22,8 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
-pub(crate) use super::still::Still;
 pub(crate) use film::{Film, Step};
+pub(crate) use still::still_of;
 
 pub(crate) static PROJECTOR: Projector = Projector::new(
     "run",
@@ -161,7 +161,7 @@ impl Stepper {
     /// # Errors
     /// If the file has another extension, or cannot be written.
     pub fn save(&self, path: impl AsRef<Path>) -> Result<(), String> {
-        files::save_moving(self, &self.title, path.as_ref())
+        files::save_moving(&|| self.bundle(), &self.title, path.as_ref())
     }
 
     /// Makes the picture one of the end of the run, with at most this many steps.
@@ -212,7 +212,7 @@ impl Stepper {
 impl Rich for Stepper {
     fn bundle(&self) -> Bundle {
         let film = self.film();
-        PROJECTOR.bundle(&film.json(), figure::bundle(&Still::of_run(&film)))
+        PROJECTOR.bundle(&film.json(), figure::bundle(&still_of(&film)))
     }
 }
 

@@ -28,58 +28,54 @@ const LABELS: i32 = 250;
 const LOGS: i32 = 720;
 const LANES: i32 = 170;
 
-impl Still {
-    pub fn of_run(film: &Film) -> Self {
-        let has_causes = film.steps.iter().any(|it| it.is_cause);
-        // Of too many steps, those have a row in which something comes of it.
-        let is_eventful = |Step { told, cut, states, .. }: &Step| {
-            let is_stopped = states.values().any(|it| !it.condition.is_empty());
-            !told.result.is_empty() || told.is_alarm || cut.is_some() || is_stopped
-        };
-        let has_row = |step: &Step| match has_causes {
-            true => step.is_cause,
-            false => film.steps.len() <= ROWS + 1 || is_eventful(step),
-        };
-        let mut all: Vec<usize> =
-            (1..film.steps.len()).filter(|it| has_row(&film.steps[*it])).collect();
-        if all.len() < ROWS / 4 && !has_causes {
-            all = (1..film.steps.len()).collect();
-        }
-        let rows = match film.opens_at_end {
-            true => &all[all.len().saturating_sub(ROWS)..],
-            false => &all[..all.len().min(ROWS)],
-        };
-        let last = if film.opens_at_end {
-            film.steps.len() - 1
-        } else {
-            rows.last().copied().unwrap_or(0)
-        };
-        let mut still = Self {
-            sheet: Sheet::default(),
-            height: MARGIN,
-            words: words(film, last),
-            caption: String::new(),
-        };
-        if !film.title.is_empty() {
-            still.sheet.sketch.text(
-                (WIDTH / 2, MARGIN + 16),
-                &film.title,
-                TITLE,
-                WIDTH - 2 * MARGIN,
-            );
-            still.height += 60;
-        }
-        still.nodes(film, last);
-        still.highlights(film, last);
-        if !rows.is_empty() {
-            still.diagram(film, rows);
-        }
-        still.height += MARGIN;
-        let caption = caption(film, rows.len(), last, has_causes);
-        still.caption = [&[caption][..], &film.notes].concat().join(" ");
-        still
-    }
+/// A still that is being drawn from the top down.
+struct Page {
+    sheet: Sheet,
+    height: i32,
+}
 
+pub fn still_of(film: &Film) -> Still {
+    let has_causes = film.steps.iter().any(|it| it.is_cause);
+    // Of too many steps, those have a row in which something comes of it.
+    let is_eventful = |Step { told, cut, states, .. }: &Step| {
+        let is_stopped = states.values().any(|it| !it.condition.is_empty());
+        !told.result.is_empty() || told.is_alarm || cut.is_some() || is_stopped
+    };
+    let has_row = |step: &Step| match has_causes {
+        true => step.is_cause,
+        false => film.steps.len() <= ROWS + 1 || is_eventful(step),
+    };
+    let mut all: Vec<usize> =
+        (1..film.steps.len()).filter(|it| has_row(&film.steps[*it])).collect();
+    if all.len() < ROWS / 4 && !has_causes {
+        all = (1..film.steps.len()).collect();
+    }
+    let rows = match film.opens_at_end {
+        true => &all[all.len().saturating_sub(ROWS)..],
+        false => &all[..all.len().min(ROWS)],
+    };
+    let last =
+        if film.opens_at_end { film.steps.len() - 1 } else { rows.last().copied().unwrap_or(0) };
+    let mut still = Page { sheet: Sheet::default(), height: MARGIN };
+    if !film.title.is_empty() {
+        still.sheet.sketch.text((WIDTH / 2, MARGIN + 16), &film.title, TITLE, WIDTH - 2 * MARGIN);
+        still.height += 60;
+    }
+    still.nodes(film, last);
+    still.highlights(film, last);
+    if !rows.is_empty() {
+        still.diagram(film, rows);
+    }
+    let caption = caption(film, rows.len(), last, has_causes);
+    Still {
+        sheet: still.sheet,
+        height: still.height + MARGIN,
+        words: words(film, last),
+        caption: [&[caption][..], &film.notes].concat().join(" "),
+    }
+}
+
+impl Page {
     /// A row for each node, with its label and the end of its log.
     fn nodes(&mut self, film: &Film, step: usize) {
         let states: Vec<_> =

@@ -3,10 +3,10 @@
 
 use super::super::model::Model;
 use super::game::{Game, outline};
-use super::kept::MOST;
 use super::test_cell::test_cell;
 use crate::chart::stepper::PROJECTOR;
 use crate::display::motion::Projector;
+use crate::interact::kept::MOST;
 use crate::runs::verdict;
 use crate::runs::words::{banner, note};
 use crate::text::{content, cut, escape};

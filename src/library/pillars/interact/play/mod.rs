@@ -5,8 +5,6 @@
 mod board;
 mod game;
 #[cfg(unix)]
-pub(crate) mod kept;
-#[cfg(unix)]
 mod live_session;
 mod news;
 #[cfg(unix)]

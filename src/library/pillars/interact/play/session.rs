@@ -3,12 +3,12 @@
 use super::super::record::{below_widget, played};
 use super::board::Board;
 use super::game::{Game, Move};
-use super::kept::{MOST, Moves, Place, UNREADABLE, reported};
 use super::open::{Close, keep};
 use super::turns::{Turns, wanted};
 use crate::cell;
 use crate::chart::figure::on_screen;
 use crate::display::{self, Bundle, Handle};
+use crate::interact::kept::{MOST, Moves, Place, UNREADABLE, reported};
 use crate::runs::record;
 use crate::runs::words::note;
 use pillars_models::tools::actor::Replay;

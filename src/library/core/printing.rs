@@ -1,8 +1,6 @@
 //! What handlers print. A checker runs a handler millions of times, so it ignores the text, and a replay keeps it with the
-//! step. The library for cells offers each `print!` to this module first.
+//! step. The library for cells offers each `print!` to this module first, and tells it where a handler has panicked.
 
-use crate::cluster::caught;
-use pillars_core::watchdog::watched;
 use std::cell::{Cell, RefCell};
 use std::fmt::Arguments;
 
@@ -19,6 +17,7 @@ enum Text {
 thread_local! {
     static TEXT: Cell<Text> = const { Cell::new(Text::Printed) };
     static KEPT: RefCell<String> = const { RefCell::new(String::new()) };
+    static PLACE: Cell<Option<String>> = const { Cell::new(None) };
 }
 
 /// Restores what happens to the text, also if an interrupt unwinds.
@@ -33,24 +32,16 @@ impl Drop for Restore {
 
 /// Runs code whose prints are ignored.
 #[inline]
-pub(crate) fn silently<T>(code: impl FnOnce() -> T) -> T {
+pub fn silently<T>(code: impl FnOnce() -> T) -> T {
     let _outer = Restore(TEXT.replace(Text::Ignored));
     code()
 }
 
-/// Runs a handler for a checker: its prints are ignored, and a panic or an endless loop is a broken promise.
-#[inline]
-pub(crate) fn checked<T>(handler: impl FnOnce() -> T) -> Result<T, (&'static str, String)> {
-    silently(|| caught(|| watched(handler)))
-}
-
-/// The same for a replay. Also returns what the handler has printed.
-pub(crate) fn replayed<T>(
-    handler: impl FnOnce() -> T,
-) -> (Result<T, (&'static str, String)>, String) {
+/// Runs code, and also returns what it has printed.
+pub fn keeping<T>(code: impl FnOnce() -> T) -> (T, String) {
     let _outer = Restore(TEXT.replace(Text::Kept));
     KEPT.take();
-    (caught(|| watched(handler)), KEPT.take())
+    (code(), KEPT.take())
 }
 
 /// Whether this thread is in a step of a `Replay`, which a reader will look at.
@@ -71,4 +62,14 @@ pub fn takes_print(text: Arguments) -> bool {
         });
     }
     TEXT.get() != Text::Printed
+}
+
+/// Notes the file and the line at which a handler of this thread panics. A panic hook calls this.
+pub fn note_place_of_panic(place: String) {
+    PLACE.set(Some(place));
+}
+
+/// Takes the place that was noted last.
+pub fn place_of_panic() -> Option<String> {
+    PLACE.take()
 }
