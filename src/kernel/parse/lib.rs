@@ -19,7 +19,7 @@ pub mod include;
 mod instrument;
 pub mod items;
 mod last;
-mod loops;
+pub mod loops;
 pub mod macros;
 mod mentions;
 mod methods;

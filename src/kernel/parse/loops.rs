@@ -33,15 +33,21 @@ pub fn take_many_steps(body: &ast::StmtList) -> bool {
 
 /// Whether this code has a loop or a range whose length is unknown or great.
 pub fn may_loop_long(code: &SyntaxNode) -> bool {
-    code.descendants().filter_map(ast::Expr::cast).any(|expression| match expression {
-        ast::Expr::WhileExpr(_) | ast::Expr::LoopExpr(_) => true,
-        ast::Expr::RangeExpr(range) => {
-            // As an index or an argument, a range usually selects a part of a collection.
-            let parent = range.syntax().parent().map(|parent| parent.kind());
-            let selects = matches!(parent, Some(SyntaxKind::INDEX_EXPR | SyntaxKind::ARG_LIST));
-            !selects && length(&range, &Numbers::new()) >= UNKNOWN
-        }
-        _ => false,
+    let is_open = |kind| matches!(kind, SyntaxKind::WHILE_EXPR | SyntaxKind::LOOP_EXPR);
+    code.descendants().any(|node| is_open(node.kind())) || has_range_of(code, UNKNOWN)
+}
+
+/// Whether this code has a range whose length is written in it, and is great.
+pub fn is_known_to_loop_long(code: &SyntaxNode) -> bool {
+    has_range_of(code, MANY / 10)
+}
+
+fn has_range_of(code: &SyntaxNode, least: u64) -> bool {
+    code.descendants().filter_map(ast::RangeExpr::cast).any(|range| {
+        // As an index or an argument, a range usually selects a part of a collection.
+        let parent = range.syntax().parent().map(|parent| parent.kind());
+        let selects = matches!(parent, Some(SyntaxKind::INDEX_EXPR | SyntaxKind::ARG_LIST));
+        !selects && length(&range, &Numbers::new()) >= least
     })
 }
 

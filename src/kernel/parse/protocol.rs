@@ -2,8 +2,11 @@
 //!
 //! A protocol can: the library calls its handlers millions of times, and each call is short, so an optimised build takes
 //! over as soon as it exists. A call that has begun stays in the build in which it began.
+//!
+//! The loops around a protocol count nodes or runs, and the time goes to the library and the handlers. So only a loop that is
+//! known to be long rules out a quick build.
 
-use crate::loops::may_loop_long;
+use crate::loops::is_known_to_loop_long;
 use crate::tokens::Blank as _;
 use ra_ap_syntax::ast::{self, AstNode, HasName};
 use ra_ap_syntax::{Edition, SourceFile, SyntaxKind, SyntaxNode, SyntaxToken};
@@ -154,7 +157,7 @@ fn has_cycle(graph: &Graph) -> bool {
     graph.iter().any(|(name, used)| reached(graph, used.iter().collect()).contains(name))
 }
 
-/// Whether a function that no handler names, directly or not, may loop for long.
+/// Whether a function that no handler names, directly or not, is known to loop for long.
 fn loops_outside_of_handlers(functions: &[Function]) -> bool {
     let mut mentions = Graph::new();
     for function in functions {
@@ -163,7 +166,7 @@ fn loops_outside_of_handlers(functions: &[Function]) -> bool {
     }
     let handlers = functions.iter().filter(|it| it.is_handler).map(|it| &it.name);
     let short = reached(&mentions, handlers.collect());
-    functions.iter().any(|it| !short.contains(&it.name) && may_loop_long(it.node.syntax()))
+    functions.iter().any(|it| !short.contains(&it.name) && is_known_to_loop_long(it.node.syntax()))
 }
 
 #[cfg(test)]
@@ -190,10 +193,13 @@ mod tests {
     #[test]
     fn only_short_calls_with_a_bounded_stack_can_wait_for_optimisation() {
         for (code, expected) in [
-            ("impl Actor for A { fn on_start() { apply() } } fn apply() { while more() {} }", true),
-            ("impl Actor for A { fn on_start() {} } fn apply() { while more() {} }", false),
-            ("fn no_gaps(nodes: &States) -> bool { (1..last(nodes)).all(is_there) }", true),
-            ("fn sum(n: u64) -> u64 { (0..n).sum() }", false),
+            (
+                "impl Actor for A { fn on_start() { apply() } } fn apply() { for _ in 0..500_000 {} }",
+                true,
+            ),
+            ("impl Actor for A { fn on_start() {} } fn apply() { for _ in 0..500_000 {} }", false),
+            ("fn members(running: usize) -> Vec<usize> { (1..=running).collect() }", true),
+            ("fn tipping() { while is_stable(load) { load += 1 } }", true),
             ("fn nodes() -> Vec<u8> { (0..3).collect() }", true),
             ("fn rest(all: &[u8], n: usize) -> &[u8] { &all[1..n] }", true),
             ("fn depth(n: u8) -> u8 { 1 + depth(n - 1) }", false),

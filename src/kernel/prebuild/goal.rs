@@ -67,10 +67,11 @@ impl Goal {
         }
     }
 
-    /// The library for cells. It is linked against the file of the base, and looks for that file beside itself.
+    /// The library for cells. It is linked against the base in this folder, and looks for the base's file beside itself.
     pub(crate) fn library(system: System, base: &Path) -> Self {
         let Self { mut flags, .. } = Self::base(system);
-        flags.push(format!("--extern={BASE}={}", base.display()));
+        flags.push(format!("--extern={BASE}={}", base.join(system.library_name(BASE)).display()));
+        flags.push(format!("-Ldependency={}", base.display()));
         flags.extend(system.search_flags(&[]));
         Self {
             package: "pillars-course",

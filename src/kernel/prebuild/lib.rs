@@ -121,7 +121,7 @@ impl Library {
             copied.map_err(error::file_error("write", &copy))?;
             Ok([vec![name], runner::make(dir, &toolchain, &[BASE, CRATE])?].concat())
         };
-        let goal = Goal::library(toolchain.system(), &base.file());
+        let goal = Goal::library(toolchain.system(), base.dir());
         let made = make(&SHELF, &goal, &SOURCES, &toolchain, &finish, &mut |progress| {
             report(Progress { fraction: progress.fraction.max(BASE_SHARE), ..progress });
         })?;

@@ -8,6 +8,7 @@ use super::Definitions;
 use super::definition::Definition;
 use super::identity::{captures, promises, written_impls};
 use super::scopes::{Key, Layout, Scopes, Uses};
+use super::text::{parse, plain};
 use crate::compiler::{CRATE_PREFIX, HEADER, uses_files_or_env};
 use crate::lines::Lines;
 use crate::parse::Kind;
@@ -61,6 +62,9 @@ pub fn crates(
         let of = |at: &usize| &scopes.places[*at].definition;
         let needed = group.iter().flat_map(|at| &needs[*at].definitions);
         let needed: BTreeSet<usize> = needed.copied().filter(|at| !group.contains(at)).collect();
+        // A crate gets its own copy of a literal, so that it need not be compiled again with the literal's neighbours.
+        let (copied, needed): (BTreeSet<usize>, BTreeSet<usize>) =
+            needed.iter().partition(|at| of(at).is_literal && needs[**at].definitions.is_empty());
         let imports: BTreeSet<usize> =
             group.iter().flat_map(|at| &needs[*at].imports).copied().collect();
         let from: BTreeSet<String> = needed.iter().map(|at| String::clone(&homes[at])).collect();
@@ -72,6 +76,9 @@ pub fn crates(
         }
         text.imports(scopes, &imports);
         text.scope(scopes, &needed, &homes);
+        text.text.extend(
+            copied.iter().map(|at| format!("{}\n", plain(&parse(&of(at).item.piece.text)))),
+        );
         for at in &group {
             text.add(&with_symbols(&of(at).item.piece.ready, &|it| scopes.symbol(*at, it)), of(at));
         }
@@ -155,6 +162,12 @@ fn groups(scopes: &Scopes, needs: &[Uses]) -> Vec<Vec<usize>> {
             keys.insert(at, key);
         }
     }
+    for apart in Vec::from_iter(members.values_mut().map(|group| take_apart(group, scopes, needs)))
+    {
+        let Some(key) = apart.first().copied().map(Key::Apart) else { continue };
+        keys.extend(apart.iter().map(|at| (*at, key)));
+        members.insert(key, apart);
+    }
     let mut edges: BTreeMap<Key, BTreeSet<Key>> = BTreeMap::new();
     for (at, key) in &keys {
         let mut needed: BTreeSet<Key> = needs[*at].definitions.iter().map(|at| keys[at]).collect();
@@ -166,8 +179,9 @@ fn groups(scopes: &Scopes, needs: &[Uses]) -> Vec<Vec<usize>> {
         }
         edges.entry(*key).or_default().append(&mut needed);
     }
+    let next = |key| Vec::from_iter(edges.get(&key).into_iter().flatten().copied());
     let reached: BTreeMap<Key, BTreeSet<Key>> =
-        members.keys().map(|key| (*key, reach(*key, &edges))).collect();
+        members.keys().map(|key| (*key, reach(*key, &next))).collect();
     let mut groups: BTreeMap<(usize, Key), Vec<usize>> = BTreeMap::new();
     for (key, members) in members {
         // Groups that need each other reach the same groups. A group that only needs another one reaches more than that one,
@@ -184,12 +198,31 @@ fn groups(scopes: &Scopes, needs: &[Uses]) -> Vec<Vec<usize>> {
     groups.into_values().map(sorted).collect()
 }
 
-/// All groups that this one needs, directly or not, and the group itself.
-fn reach(from: Key, edges: &BTreeMap<Key, BTreeSet<Key>>) -> BTreeSet<Key> {
+/// Takes those plain functions out of a group with a protocol that neither use the protocol nor are used by it, if one of
+/// them may loop for long. A protocol starts unoptimised, and such a loop would stay slow to its end.
+fn take_apart(group: &mut Vec<usize>, scopes: &Scopes, needs: &[Uses]) -> Vec<usize> {
+    let of = |at: &usize| scopes.definition(*at);
+    if !group.iter().any(|at| of(at).may_loop_long) {
+        return vec![];
+    }
+    let below =
+        |at: &usize| reach(*at, &|at| Vec::from_iter(needs[at].definitions.iter().copied()));
+    let reached = Vec::from_iter(group.iter().map(below));
+    let protocol = reached.iter().filter(|all| all.iter().any(|at| of(at).is_protocol));
+    let used: BTreeSet<usize> = protocol.flatten().copied().collect();
+
+    let is_free = |at: &usize| of(at).is_plain_function() && !used.contains(at);
+    if used.is_empty() || !group.iter().any(|at| is_free(at) && of(at).may_loop_long) {
+        return vec![];
+    }
+    group.extract_if(.., |at| is_free(at)).collect()
+}
+
+/// All that this group or definition needs, directly or not, and itself.
+fn reach<T: Copy + Ord>(from: T, needs: &dyn Fn(T) -> Vec<T>) -> BTreeSet<T> {
     let (mut open, mut seen) = (vec![from], BTreeSet::from([from]));
     while let Some(key) = open.pop() {
-        let next = edges.get(&key).into_iter().flatten();
-        open.extend(next.filter(|next| seen.insert(**next)));
+        open.extend(needs(key).into_iter().filter(|next| seen.insert(*next)));
     }
     seen
 }

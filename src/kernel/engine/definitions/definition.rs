@@ -1,11 +1,12 @@
 //! A definition, and the facts that are read from its text.
 
 use super::text::{
-    Member, alias, called_methods, derives_types, form_of, head, implements_trait, members,
-    members_of_trait, named, names_in, parse, plain, signature, types_of, without,
+    Member, alias, called_methods, derives_types, form_of, head, implements_trait, is_literal,
+    members, members_of_trait, named, names_in, parse, plain, signature, types_of, without,
 };
 use super::unit::Unit;
 use crate::compiler::uses_files_or_env;
+use crate::parse::loops::may_loop_long;
 use crate::parse::outline::{Inside, Outline};
 use crate::parse::protocol::is_protocol;
 use crate::parse::{Item, Kind, Mentions, Space, words};
@@ -41,6 +42,10 @@ pub struct Definition {
     pub derives_types: bool,
     /// Whether it is a part of a protocol.
     pub is_protocol: bool,
+    /// Whether it has a loop whose length is unknown or great.
+    pub may_loop_long: bool,
+    /// Whether it is a constant whose value is a literal, and so needs nothing else.
+    pub is_literal: bool,
     has_static: bool,
     /// The parts of the text that can define a type or a static.
     pub outline: Outline,
@@ -115,6 +120,8 @@ impl Definition {
             alias,
             derives_types,
             is_protocol: is_protocol(file.syntax()),
+            may_loop_long: may_loop_long(file.syntax()),
+            is_literal: is_literal(file),
             has_static,
             outline,
             layout,

@@ -21,6 +21,8 @@ pub enum Key {
     Cell(CellNumber),
     /// A static has its own group, so that it is not compiled again with the other definitions of its cell.
     Static(usize),
+    /// The functions beside a protocol that have nothing to do with it, and the first of them.
+    Apart(usize),
     /// A function with the older definitions that it keeps using.
     Set(usize),
     /// Functions of earlier cells that this cell has caused to be compiled again.

@@ -141,6 +141,41 @@ fn only_what_names_a_change_is_compiled_again() {
 }
 
 #[test]
+fn a_changed_constant_leaves_the_users_of_its_neighbours_alone() {
+    let mut session = Session::new();
+    session
+        .run("const SEED: u64 = 1; // any\nconst LOAD: f64 = 35.0; const RATE: f64 = LOAD / 2.0;");
+    session.run("struct Node; fn load() -> f64 { LOAD }");
+    session.run("struct Run; fn seed() -> u64 { SEED }");
+    let edit = |seed, load| {
+        format!("const SEED: u64 = {seed}; const LOAD: f64 = {load}; const RATE: f64 = LOAD / 2.0;")
+    };
+    assert_eq!(session.run(&edit(2, "35.0")).0, 2);
+    assert_eq!(session.run(&edit(3, "40.0")).0, 3);
+}
+
+#[test]
+fn a_loop_beside_a_protocol_is_optimised_at_once_unless_the_protocol_uses_it() {
+    let mut session = Session::new();
+    session.run(
+        "data! { struct Node { peers: Vec<usize> } }
+         fn peers(n: usize) -> Vec<usize> { (0..n).collect() }
+         fn node(n: usize) -> Node { Node { peers: peers(n) } }
+         fn square(x: u64) -> u64 { x * x }
+         fn sum(n: u64) -> u64 { (0..n).map(square).sum() }",
+    );
+    let is_quick = |name: &str| {
+        let home = session.definitions.homes[name].first().unwrap();
+        session.definitions.crates[home].may_start_quick()
+    };
+    let can_be_quick = cfg!(target_os = "linux");
+    assert_eq!(
+        ["peers", "node", "square", "sum"].map(is_quick),
+        [can_be_quick, can_be_quick, false, false]
+    );
+}
+
+#[test]
 fn a_chain_of_functions_is_compiled_in_few_runs() {
     let mut session = Session::new();
     session.run("fn f0() {}");

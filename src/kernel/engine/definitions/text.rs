@@ -271,6 +271,20 @@ pub fn head(file: &SourceFile) -> String {
     }
 }
 
+const PRIMITIVES: [&str; 15] = [
+    "bool", "char", "f32", "f64", "i8", "i16", "i32", "i64", "isize", "u8", "u16", "u32", "u64",
+    "usize", "&str",
+];
+
+/// Whether this is a constant without attributes whose value is a literal, such as `const LOAD: f64 = 35.0;`.
+pub fn is_literal(file: &SourceFile) -> bool {
+    let Some(constant) = file.syntax().children().find_map(ast::Const::cast) else { return false };
+    let is_plain = constant.syntax().children().all(|it| it.kind() != SyntaxKind::ATTR);
+    let is_primitive =
+        constant.ty().is_some_and(|it| PRIMITIVES.contains(&it.to_string().as_str()));
+    is_plain && is_primitive && matches!(constant.body(), Some(ast::Expr::Literal(_)))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
