@@ -4,9 +4,9 @@ Needs a kernel that `pillars install` has made known, and jupyter_client. Patter
 rows. The row of evcxr needs evcxr_jupyter on PATH (`cargo install evcxr_jupyter --version 0.22.0 --locked`).
 
 The first table covers the core chapters. Each is run to its end, as a reader would have run it. Then each of its constants
-and each of its `algorithm` cells is changed in turn. The time is that which the kernel spends compiling until the next
-result, which is the first output at or below the cell. A row has the median and the worst time of a chapter, also as a
-multiple of the time of bare `rustc` on an empty library.
+and each of its `algorithm` cells is changed in turn. The time is that which the kernel needs to compile the cell and all
+definitions that depend on it. A row has the median and the worst time of a chapter, and the worst also as a multiple of
+the time of bare `rustc` on an empty library.
 
 The second table has the whole time from an edit to the next result, for the project, the labs and two peers. A dash means
 that there is no struct, or that a new field would need edits in other cells.
@@ -143,12 +143,10 @@ def chapter(path: Path, bare: float) -> None:
     with kernel("pillars", path.parent, listen) as run:
         for code in [*(cell["source"] for cell in cells), ":timing"]:
             run(code)
-        for at, cell in enumerate(cells):
-            result = next((below for below in range(at, len(cells)) if cells[below]["outputs"]), at)
-            later = [below["source"] for below in cells[at + 1 : result + 1]]
+        for cell in cells:
             for name, code in edits(cell):
                 compiling.clear()
-                followed_by(run, later, code)
+                assert run(code), name
                 times[name] = sum(compiling)
 
     worst, median = max(times, key=times.__getitem__), statistics.median(times.values())

@@ -12,11 +12,13 @@
 //! The program is split into crates, because compiling all of it for each change would be slow. No
 //! code marks a crate as outdated, since a change gives it a new name (`crates`). To recompile more,
 //! add a dependency in `Scopes::needs_of`. Plain functions of several cells are joined into one crate
-//! when they must be compiled again, or form a long chain (`placement`).
+//! when they must be compiled again, or form a long chain (`placement`). Some functions beside a
+//! protocol get crates of their own (`apart`).
 //!
 //! Inside a generic type such as `Peekable`, a type's layout includes the associated types and
 //! constants of its `impl`s.
 
+mod apart;
 mod content;
 mod crates;
 mod definition;

@@ -401,7 +401,7 @@ fn publish_fields(tree: &SyntaxNode, edits: &mut Edits) {
 
 #[cfg(test)]
 mod tests {
-    use super::TICK;
+    use super::{RECURSIVE_TICK, TICK};
     use crate::{BEFORE, parse};
     use ra_ap_syntax::ast::{self, HasModuleItem};
 

@@ -7,6 +7,30 @@ fn html(value: &dyn Rich) -> String {
 }
 
 #[test]
+fn groups_of_numbers_are_those_of_their_texts() {
+    let mut random = crate::tools::sim::Rng::new(1, 0, "groups");
+    let odd = [f64::NAN, -f64::NAN, 0.0, -0.0, -3.5, 123_456_789.25, 123_456_789.5];
+    let key = |_| odd.get(random.below(20)).copied().unwrap_or_else(|| random.below(300) as f64);
+    let keys: Vec<f64> = (0..5000).map(key).collect();
+    let values: Vec<f64> = (0..5000).map(|_| random.uniform()).collect();
+    let mut expected = std::collections::BTreeMap::<String, Vec<f64>>::new();
+    for (key, value) in keys.iter().zip(&values) {
+        expected.entry(key.to_string()).or_default().push(*value);
+    }
+
+    let by = Table::new("").numbers("key", &keys).numbers("ms", &values).by("key", "ms");
+    assert_eq!(by.rows(), expected.len());
+    let (means, medians) = (by.column("mean"), by.column("median"));
+    for (row, (key, group)) in expected.iter_mut().enumerate() {
+        assert_eq!(by.named("", "key").value(row), Value::Text(key));
+        assert_eq!(means[row], group.iter().sum::<f64>() / group.len() as f64);
+        group.sort_by(f64::total_cmp);
+        let middle = (group[(group.len() - 1) / 2] + group[group.len() / 2]) / 2.0;
+        assert!((medians[row] - middle).abs() < 1e-15);
+    }
+}
+
+#[test]
 fn a_table_in_both_forms() {
     let table =
         Table::new("waits").texts("queue", &["M/M/1", "M/M/4"]).numbers("Wq", &[4.0, 0.746]);

@@ -5,6 +5,7 @@
 //! new names to the crate and to all crates that use it, unless they can keep the identity of their types (`identity`).
 
 use super::Definitions;
+use super::apart::take_apart;
 use super::definition::Definition;
 use super::identity::{captures, promises, written_impls};
 use super::scopes::{Key, Layout, Scopes, Uses};
@@ -162,7 +163,8 @@ fn groups(scopes: &Scopes, needs: &[Uses]) -> Vec<Vec<usize>> {
             keys.insert(at, key);
         }
     }
-    for apart in Vec::from_iter(members.values_mut().map(|group| take_apart(group, scopes, needs)))
+    for apart in
+        Vec::from_iter(members.values_mut().flat_map(|group| take_apart(group, scopes, needs)))
     {
         let Some(key) = apart.first().copied().map(Key::Apart) else { continue };
         keys.extend(apart.iter().map(|at| (*at, key)));
@@ -198,28 +200,8 @@ fn groups(scopes: &Scopes, needs: &[Uses]) -> Vec<Vec<usize>> {
     groups.into_values().map(sorted).collect()
 }
 
-/// Takes those plain functions out of a group with a protocol that neither use the protocol nor are used by it, if one of
-/// them may loop for long. A protocol starts unoptimised, and such a loop would stay slow to its end.
-fn take_apart(group: &mut Vec<usize>, scopes: &Scopes, needs: &[Uses]) -> Vec<usize> {
-    let of = |at: &usize| scopes.definition(*at);
-    if !group.iter().any(|at| of(at).may_loop_long) {
-        return vec![];
-    }
-    let below =
-        |at: &usize| reach(*at, &|at| Vec::from_iter(needs[at].definitions.iter().copied()));
-    let reached = Vec::from_iter(group.iter().map(below));
-    let protocol = reached.iter().filter(|all| all.iter().any(|at| of(at).is_protocol));
-    let used: BTreeSet<usize> = protocol.flatten().copied().collect();
-
-    let is_free = |at: &usize| of(at).is_plain_function() && !used.contains(at);
-    if used.is_empty() || !group.iter().any(|at| is_free(at) && of(at).may_loop_long) {
-        return vec![];
-    }
-    group.extract_if(.., |at| is_free(at)).collect()
-}
-
 /// All that this group or definition needs, directly or not, and itself.
-fn reach<T: Copy + Ord>(from: T, needs: &dyn Fn(T) -> Vec<T>) -> BTreeSet<T> {
+pub fn reach<T: Copy + Ord>(from: T, needs: &dyn Fn(T) -> Vec<T>) -> BTreeSet<T> {
     let (mut open, mut seen) = (vec![from], BTreeSet::from([from]));
     while let Some(key) = open.pop() {
         open.extend(needs(key).into_iter().filter(|next| seen.insert(*next)));

@@ -21,7 +21,7 @@ pub enum Key {
     Cell(CellNumber),
     /// A static has its own group, so that it is not compiled again with the other definitions of its cell.
     Static(usize),
-    /// The functions beside a protocol that have nothing to do with it, and the first of them.
+    /// Functions that are kept apart from the protocol of their cell, by the first of them.
     Apart(usize),
     /// A function with the older definitions that it keeps using.
     Set(usize),

@@ -155,6 +155,20 @@ fn a_changed_constant_leaves_the_users_of_its_neighbours_alone() {
 }
 
 #[test]
+fn a_changed_constant_leaves_the_actors_alone_that_do_not_use_it() {
+    let mut session = Session::new();
+    session.run("const SEED: u64 = 1;");
+    session.run("data! { struct Node; } fn seed() -> u64 { SEED } fn run() -> (Node, u64) { (Node, seed()) }");
+    let actors = |session: &Session| {
+        let home = session.definitions.homes["Node"].first().unwrap();
+        session.definitions.crates[home].text.clone()
+    };
+    let before = actors(&session);
+    assert_eq!(session.run("const SEED: u64 = 2;").0, 2);
+    assert_eq!(actors(&session), before);
+}
+
+#[test]
 fn a_loop_beside_a_protocol_is_optimised_at_once_unless_the_protocol_uses_it() {
     let mut session = Session::new();
     session.run(

@@ -2,6 +2,7 @@
 
 use super::{Column, Table, Value};
 use pillars_core::numbering::{Numbering, hash_of};
+use pillars_core::sorting::sort_numbers;
 use rayon::prelude::*;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -32,7 +33,7 @@ impl Table {
         );
         let mut values = self.column(name);
         assert!(!values.is_empty(), "Table::quantile: `{name}` has no values");
-        quantiles(&mut values, &[part])[0]
+        quantiles(&mut values, [part])[0]
     }
 
     /// Groups the rows by the column `name` and summarises the column `values` in each group:
@@ -48,14 +49,14 @@ impl Table {
     /// If a column does not exist, or `values` does not contain numbers or has missing values.
     #[track_caller]
     pub fn by(&self, name: &str, values: &str) -> Self {
-        let (names, places) = groups(&**self.named("Table::by", name));
-        let mut sizes = vec![0; names.len()];
-        places.iter().for_each(|place| sizes[*place] += 1);
-        let mut groups: Vec<Vec<f64>> = sizes.into_iter().map(Vec::with_capacity).collect();
-        for (place, value) in places.into_iter().zip(self.column(values)) {
-            groups[place].push(value);
-        }
-        let names: Vec<&str> = names.iter().map(String::as_str).collect();
+        let (groups, rows) = groups(&**self.named("Table::by", name));
+        let all = self.column(values);
+        let mut grouped: Vec<f64> = rows.into_iter().map(|row| all[row]).collect();
+        let mut rest = &mut grouped[..];
+        let (names, groups): (Vec<&str>, Vec<&mut [f64]>) = groups
+            .iter()
+            .filter_map(|(name, size)| Some((name.as_str(), rest.split_off_mut(..*size)?)))
+            .unzip();
         Self::new(&format!("{values} by {name}")).texts(name, &names).summed(groups)
     }
 
@@ -83,74 +84,81 @@ impl Table {
             begin = end;
         }
         let begins: Vec<f64> = found.keys().map(|span| *span as f64 * seconds).collect();
-        let groups = found.into_values().collect();
+        let groups = found.values_mut().map(Vec::as_mut_slice).collect();
         let table = Self::new(&format!("{values} over time")).numbers(time, &begins);
         Self { in_seconds: Some(time.to_owned()), ..table.summed(groups) }
     }
 
-    fn summed(self, mut groups: Vec<Vec<f64>>) -> Self {
-        let counts: Vec<usize> = groups.iter().map(Vec::len).collect();
+    fn summed(self, mut groups: Vec<&mut [f64]>) -> Self {
+        let counts: Vec<usize> = groups.iter().map(|group| group.len()).collect();
         let means = groups.iter().map(|group| group.iter().sum::<f64>() / group.len() as f64);
         let table = self.counts("count", &counts).numbers("mean", &means.collect::<Vec<_>>());
         let parts = PARTS.map(|(_, part)| part);
-        let found: Vec<Vec<f64>> =
-            groups.par_iter_mut().map(|group| quantiles(group, &parts)).collect();
+        let found: Vec<_> = groups.par_iter_mut().map(|group| quantiles(group, parts)).collect();
         PARTS.iter().enumerate().fold(table, |table, (at, (name, _))| {
             table.numbers(name, &found.iter().map(|found| found[at]).collect::<Vec<_>>())
         })
     }
 }
 
-/// A value that can be hashed without being turned into text.
-#[derive(Hash, PartialEq, Eq)]
-enum Key<'a> {
-    Bits(u64),
-    Integer(i128),
-    Text(Cow<'a, str>),
+/// The different values of a column as texts, in alphabetical order and each with its number of rows, and the rows in the
+/// order of these groups.
+fn groups(column: &dyn Column) -> (Vec<(String, usize)>, Vec<usize>) {
+    // Rows are sorted by a code for their value, so only one row of each group is turned into text. Texts are numbered.
+    let (mut numbering, mut texts) = (Numbering::default(), Vec::<Cow<str>>::new());
+    let mut number_of = |text| {
+        let (number, is_new) = numbering.number(hash_of(&text), |it| texts[it as usize] == text);
+        texts.extend(is_new.then_some(text));
+        u64::from(number)
+    };
+    let code = |row: usize| {
+        let (kind, bits): (u8, u64) = match column.value(row) {
+            Value::Float(number) if !number.is_nan() => (0, number.to_bits()),
+            Value::Integer(number) if i64::try_from(number).is_ok() => (1, number as u64),
+            Value::Text(text) => (2, number_of(Cow::Borrowed(text))),
+            other => (2, number_of(Cow::Owned(other.to_string()))),
+        };
+        u128::from(kind) << 120 | u128::from(bits) << ROW | row as u128
+    };
+    let mut codes: Vec<u128> = (0..column.rows()).map(code).collect();
+    codes.sort_unstable();
+
+    let row = |code: &u128| (code % (1 << ROW)) as usize;
+    let mut groups = Vec::from_iter(codes.chunk_by(|a, b| a >> ROW == b >> ROW).map(|group| {
+        let text = column.value(row(&group[0])).to_string();
+        (first_bytes(&text), text, group)
+    }));
+    groups.sort_unstable();
+    let rows = groups.iter().flat_map(|(.., group)| group.iter().map(row)).collect();
+    (groups.into_iter().map(|(_, text, group)| (text, group.len())).collect(), rows)
 }
 
-/// The different values of a column as texts, in alphabetical order, and for each row the place of its value among them.
-fn groups(column: &dyn Column) -> (Vec<String>, Vec<usize>) {
-    let (mut numbering, mut keys, mut texts) = (Numbering::default(), vec![], vec![]);
-    let mut number_of = |row: usize| {
-        let key = match column.value(row) {
-            Value::Float(number) => Key::Bits(number.to_bits()),
-            Value::Integer(number) => Key::Integer(number),
-            Value::Text(text) => Key::Text(Cow::Borrowed(text)),
-            other => Key::Text(Cow::Owned(other.to_string())),
-        };
-        let (number, is_new) = numbering.number(hash_of(&key), |it| keys[it as usize] == key);
-        let number = number as usize;
-        if is_new {
-            keys.push(key);
-            texts.push((column.value(row).to_string(), number));
-        }
-        number
-    };
-    let numbers: Vec<usize> = (0..column.rows()).map(&mut number_of).collect();
+/// The number of bits at the end of a code that hold the row.
+const ROW: u32 = 56;
 
-    // Different keys can have the same text, as two kinds of NaN do.
-    texts.sort_unstable();
-    let (mut names, mut places) = (vec![], vec![0; texts.len()]);
-    for (text, number) in texts {
-        if names.last() != Some(&text) {
-            names.push(text);
-        }
-        places[number] = names.len() - 1;
-    }
-    (names, numbers.into_iter().map(|number| places[number]).collect())
+/// The beginning of a text as a number. It decides most comparisons without a look at the text itself.
+fn first_bytes(text: &str) -> u64 {
+    u64::from_be_bytes(std::array::from_fn(|at| text.as_bytes().get(at).copied().unwrap_or(0)))
 }
 
 /// Quantiles of `values`, in ascending order of `parts`, with linear interpolation between two
 /// values.
-fn quantiles(values: &mut [f64], parts: &[f64]) -> Vec<f64> {
+fn quantiles<const N: usize>(values: &mut [f64], parts: [f64; N]) -> [f64; N] {
+    // A few values are sorted faster than several quantiles are selected.
+    let is_sorted = values.len() <= 100;
+    if is_sorted {
+        sort_numbers(values);
+    }
+
     let (last, mut done) = (values.len() - 1, 0);
-    let one = |part: &f64| {
+    let one = |part: f64| {
         let at = part * last as f64;
         let below = at.floor() as usize;
         // The values below the previous quantile are already partitioned off, so search only the rest.
-        let (_, low, rest) = values[done..].select_nth_unstable_by(below - done, f64::total_cmp);
-        let low = *low;
+        if !is_sorted {
+            values[done..].select_nth_unstable_by(below - done, f64::total_cmp);
+        }
+        let (low, rest) = (values[below], &values[below + 1..]);
         done = below;
         if at.fract() == 0.0 {
             return low;
@@ -158,5 +166,5 @@ fn quantiles(values: &mut [f64], parts: &[f64]) -> Vec<f64> {
         let high = rest.iter().copied().min_by(f64::total_cmp).unwrap_or(low);
         low + at.fract() * (high - low)
     };
-    parts.iter().map(one).collect()
+    parts.map(one)
 }
