@@ -206,7 +206,9 @@ fn a_cell_compiles_neither_the_tools_nor_rayon_nor_a_sort() {
 #[test]
 fn the_runner_prefers_its_own_library_to_one_on_the_loaders_path() {
     let (library, other) = (library(), tempfile::tempdir().unwrap());
-    fs::write(other.path().join("libpillars.so"), "another build").unwrap();
+    for name in ["libpillars.so", "libpillars_base.so"] {
+        fs::write(other.path().join(name), "another build").unwrap();
+    }
     let ran = Command::new(library.runner()).env("LD_LIBRARY_PATH", other.path()).output().unwrap();
     let said = String::from_utf8(ran.stderr).unwrap();
     assert!(said.contains("the kernel starts it"), "{said}");
@@ -219,7 +221,7 @@ fn the_runner_starts_without_the_toolchain_that_has_built_it() {
     let library = library();
     let dir = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
     let runner = dir.path().join("runner");
-    for name in ["libpillars.so", "libpillars_start.so"] {
+    for name in ["libpillars.so", "libpillars_base.so", "libpillars_start.so"] {
         std::os::unix::fs::symlink(library.dir().join(name), dir.path().join(name)).unwrap();
     }
     // The copy's search path names a folder that does not exist. Another process writes the copy, because a file that

@@ -18,7 +18,7 @@ const UNIX: &[&str] = &[
 #[test]
 fn each_dependency_is_used_only_where_it_belongs() {
     // Folder, what is named there, the only files that may name it.
-    let rules: [(&str, &str, &[&str]); 10] = [
+    let rules: [(&str, &str, &[&str]); 12] = [
         // What rules Windows out is in one folder.
         ("src", "libc", UNIX),
         ("src", "std::os::unix", UNIX),
@@ -28,6 +28,8 @@ fn each_dependency_is_used_only_where_it_belongs() {
         ("src/kernel/jupyter", "pillars_engine", &[]),
         ("src/kernel/jupyter", "ra_ap_syntax", &[]),
         ("src/kernel/engine", "tokio", &[]),
+        ("src/library/base", "pillars_jupyter", &[]),
+        ("src/library/base", "pillars_engine", &[]),
         ("src/library/pillars", "pillars_jupyter", &[]),
         ("src/library/pillars", "pillars_engine", &[]),
     ];
@@ -48,6 +50,7 @@ fn no_crate_depends_on_one_it_must_not_know() {
         ("src/kernel/completion/Cargo.toml", ["pillars-engine", "pillars-course", "zeromq"]),
         ("src/library/models/Cargo.toml", ["pillars-course", "plotters", "polars"]),
         // The queues and the charts do not wait for the tools for protocols.
+        ("src/library/base/Cargo.toml", ["pillars-history", "pillars-models", "pillars-protocol"]),
         (
             "src/library/charts/Cargo.toml",
             ["pillars-history", "pillars-models", "pillars-protocol"],
@@ -113,38 +116,43 @@ fn a_plain_dependency_replaces_nothing_of_the_c_library() {
     assert!(!features.contains("notebook") && !features.contains("stand-ins"), "{features}");
 }
 
+/// The settings with which the kernel builds the two parts of the library for cells.
+const FOR_CELLS: &str = "rustc --lib --config=src/kernel/prebuild/library.toml --features=notebook,pillars-unix/stand-ins";
+const WHOLE: &str = "--package=pillars-course --no-default-features";
+
+/// How cargo compiles all that a crate depends on, if it is run with these arguments.
+fn units_below(name: &str, arguments: &str) -> BTreeSet<String> {
+    let mut cargo = std::process::Command::new(env!("CARGO"));
+    cargo.args(arguments.split(' ')).args(["--locked", "--unit-graph", "-Zunstable-options"]);
+    let listed = cargo.env("RUSTC_BOOTSTRAP", "1").current_dir(root()).output().unwrap();
+    assert!(listed.status.success(), "{}", String::from_utf8_lossy(&listed.stderr));
+    let graph: serde_json::Value = serde_json::from_slice(&listed.stdout).unwrap();
+    let units = graph["units"].as_array().unwrap();
+    let needed = |unit: &serde_json::Value| {
+        let needed = unit["dependencies"].as_array().unwrap().iter();
+        Vec::from_iter(needed.map(|it| &units[it["index"].as_u64().unwrap() as usize]))
+    };
+
+    let is_it = |it: &&serde_json::Value| it["target"]["name"] == name && it["mode"] == "build";
+    let (mut open, mut found) = (needed(units.iter().find(is_it).unwrap()), BTreeSet::new());
+    while let Some(unit) = open.pop() {
+        let mut profile = unit["profile"].clone();
+        profile["name"].take();
+        if found.insert(format!(
+            "{} {} {} {} {profile}",
+            unit["pkg_id"], unit["target"]["name"], unit["mode"], unit["features"]
+        )) {
+            open.extend(needed(unit));
+        }
+    }
+    found
+}
+
 /// One feature or setting that differs anywhere below the models makes cargo optimise them a second time.
 #[test]
 fn the_models_are_compiled_once_for_cells_and_tests() {
-    let below_models = |arguments: &str| {
-        let mut cargo = std::process::Command::new(env!("CARGO"));
-        cargo.args(arguments.split(' ')).args(["--locked", "--unit-graph", "-Zunstable-options"]);
-        let listed = cargo.env("RUSTC_BOOTSTRAP", "1").current_dir(root()).output().unwrap();
-        assert!(listed.status.success(), "{}", String::from_utf8_lossy(&listed.stderr));
-        let graph: serde_json::Value = serde_json::from_slice(&listed.stdout).unwrap();
-        let units = graph["units"].as_array().unwrap();
-        let is_models = |it: &&serde_json::Value| {
-            it["target"]["name"] == "pillars_models" && it["mode"] == "build"
-        };
-        let (mut open, mut found) = (vec![units.iter().find(is_models).unwrap()], BTreeSet::new());
-        while let Some(unit) = open.pop() {
-            let mut profile = unit["profile"].clone();
-            profile["name"].take();
-            if found.insert(format!(
-                "{} {} {} {} {profile}",
-                unit["pkg_id"], unit["target"]["name"], unit["mode"], unit["features"]
-            )) {
-                let needed = unit["dependencies"].as_array().unwrap().iter();
-                open.extend(needed.map(|it| &units[it["index"].as_u64().unwrap() as usize]));
-            }
-        }
-        found
-    };
-    let for_cells = below_models(
-        "rustc --lib --package=pillars-course --config=src/kernel/prebuild/library.toml \
-         --features=notebook,pillars-unix/stand-ins",
-    );
-    let for_tests = below_models("test");
+    let for_cells = units_below("pillars_models", &format!("{FOR_CELLS} {WHOLE}"));
+    let for_tests = units_below("pillars_models", "test");
     let others: Vec<_> = for_cells.symmetric_difference(&for_tests).collect();
     assert!(
         others.is_empty(),
@@ -152,20 +160,30 @@ fn the_models_are_compiled_once_for_cells_and_tests() {
     );
 }
 
+/// Otherwise a process would have two copies of a crate, each with its own statics.
+#[test]
+fn the_base_and_the_whole_library_share_their_crates() {
+    let base = units_below("pillars_base", &format!("{FOR_CELLS} --package=pillars-base"));
+    let whole = units_below("pillars", &format!("{FOR_CELLS} {WHOLE}"));
+    let others: Vec<_> = base.difference(&whole).collect();
+    assert!(others.is_empty(), "align these in src/library/pillars/Cargo.toml: {others:#?}");
+}
+
 #[test]
 fn the_library_draws_and_prints_in_one_place_and_is_reproducible() {
+    let for_cells = ["src/library/base", "src/library/pillars"];
     for (file, text) in
-        MODELS.into_iter().chain(["src/library/charts", "src/library/pillars"]).flat_map(sources)
+        MODELS.into_iter().chain(["src/library/charts"]).chain(for_cells).flat_map(sources)
     {
-        let is_in = |place: &str| {
-            file.strip_prefix("src/library/pillars/").is_some_and(|name| name.starts_with(place))
-        };
+        let is_in =
+            |place: &str| for_cells.iter().any(|it| file.starts_with(&format!("{it}/{place}")));
         // warm.rs names what readers name.
-        let is_prelude = is_in("prelude") || is_in("lib.rs") || is_in("runtime/warm.rs");
+        let is_prelude = is_in("prelude") || is_in("lib.rs") || is_in("warm.rs");
         // Everybody waits for this library, and few cells use polars, which has one of its own.
         assert!(!uses(&text, "polars"), "{file} names polars");
         if uses(&text, "plotters") {
-            let draws = is_in("chart/") || file.starts_with("src/library/charts/");
+            let draws =
+                is_in("chart/") || is_in("display.rs") || file.starts_with("src/library/charts/");
             assert!(draws || is_prelude, "{file} names plotters");
         }
         if code(&text).contains("stdout()") {

@@ -33,6 +33,7 @@ fn modules_import_each_other_in_no_new_cycle() {
     let models = pillars_prebuild::MODELS.map(|(_, folder)| format!("src/library/{folder}"));
     let others = [
         "src/kernel/engine",
+        "src/library/base",
         "src/library/charts",
         "src/library/models/request",
         "src/library/pillars",

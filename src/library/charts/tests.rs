@@ -40,6 +40,25 @@ fn chart() -> Chart {
 }
 
 #[test]
+fn the_size_of_a_chart_does_not_grow_with_its_series() {
+    let mut random = pillars_core::sim::Rng::new(1, 0, "noise");
+    for count in [1200, 5000, 200_000] {
+        let xs: Vec<f64> = (0..count).map(f64::from).collect();
+        let mut noisy = |middle: f64| Vec::from_iter(xs.iter().map(|_| middle + random.uniform()));
+        let mut gaps = noisy(2.0);
+        gaps.iter_mut().step_by(7).for_each(|it| *it = f64::NAN);
+        let chart = Chart::new("").band("band", &xs, &noisy(3.0), &noisy(4.0));
+        let chart = chart.line("a", &xs, &noisy(0.0)).line("b", &xs, &noisy(1.0));
+        let chart = chart.line("c", &xs, &gaps);
+
+        let svg = crate::figure::svg(&chart);
+        assert!(svg.contains("stroke-width=\"5\" stroke-dasharray=\"22 12\""), "{count}");
+        let bytes: usize = chart.bundle().data.values().map(|it| it.to_string().len()).sum();
+        assert!(bytes < 300_000, "{count} points take {bytes} bytes");
+    }
+}
+
+#[test]
 fn the_bundle_has_a_figure_a_picture_and_words() {
     let bundle = chart().bundle();
     let words = "Chart: Mean wait & load. Across: utilization ρ. Up: mean wait Wq (service times). \

@@ -30,7 +30,8 @@ pytestmark = pytest.mark.run
 PROGRAM = get_kernel_spec("pillars").argv[0]
 PATIENCE = 600
 
-# A toolchain whose cargo waits while the file `hold` exists, and for ever if it is to build polars.
+# A toolchain whose cargo waits while the file `hold` exists, for the whole library also while `hold-whole` does, and for
+# ever if it is to build polars.
 RUSTC = """#!/bin/sh
 case "$*" in *sysroot*) echo "{folder}"; exec "{real}/bin/rustc" --print target-libdir ;; esac
 exec "{real}/bin/rustc" "$@"
@@ -38,9 +39,27 @@ exec "{real}/bin/rustc" "$@"
 CARGO = """#!/bin/sh
 case "$*" in
 *pillars-polars*) echo $$ > "{folder}/new" && mv "{folder}/new" "{folder}/polars"; exec sleep 1000 ;;
+rustc*pillars-course*) while [ -e "{folder}/hold-whole" ]; do sleep 0.1; done ;;
 rustc*) touch "{folder}/building"; while [ -e "{folder}/hold" ]; do sleep 0.1; done ;;
 esac
 CARGO_BUILD_RUSTC="{real}/bin/rustc" exec "{real}/bin/cargo" "$@"
+"""
+
+ON_THE_BASE = """
+use std::sync::atomic::{AtomicU8, Ordering::Relaxed};
+static CALLS: AtomicU8 = AtomicU8::new(0);
+struct Job;
+CALLS.fetch_add(1, Relaxed);
+let job: Box<dyn std::any::Any> = Box::new(Job);
+let waits = [0.5, 0.8].map(|load| Queue::mm1(load, 1.0).theory().unwrap().wait);
+let table = Table::new("").numbers("wait", &waits);
+let status = display("begun");
+Chart::new("").line("wait", &[0.5, 0.8], &waits)
+"""
+ON_THE_WHOLE = """
+let steps = System::of(3, Abd::new).outcome(&Scenario::nodes(3), 0).steps;
+status.update(&table);
+(steps > 0, table.rows(), job.is::<Job>(), CALLS.load(Relaxed))
 """
 
 
@@ -59,6 +78,7 @@ class FirstStart(unittest.TestCase):
         self.environment["RUSTC"] = str(self.folder / "bin/rustc")
         self.environment["PATH"] = f"{pathlib.Path(sys.executable).parent}:{os.environ['PATH']}"
         (self.folder / "hold").touch()
+        (self.folder / "hold-whole").touch()
 
     def until(self, happens: Callable[[], object]) -> None:
         deadline = time.monotonic() + PATIENCE
@@ -116,13 +136,32 @@ class FirstStart(unittest.TestCase):
 
         kernel = Kernel(self, self.environment)
         kernel.start("1 + 41")
-        self.assertIn("crates of the library for cells", kernel.bar())
+        self.assertIn("crates for queues and charts", kernel.bar())
         kernel.manager.interrupt_kernel()
         self.assertRegex(kernel.end(), r"\AInterrupted: [^\n]+\Z")
         kernel.start("1 + 41")
         kernel.bar()
         (self.folder / "hold").unlink()
         self.assertEqual(kernel.end(), "42")
+
+        # Queues and charts work on the base alone, and a typing mistake is reported at once.
+        kernel.start(ON_THE_BASE)
+        self.assertIn("Line “wait” rises", kernel.end())
+        kernel.start("Qeueu::mm1(0.5, 1.0)")
+        self.assertIn("CompileError", kernel.end())
+        self.assertNotIn("library for cells: ready", self.log())
+
+        # A cell about protocols waits for the rest, and the session keeps its values, types and statics.
+        kernel.start(ON_THE_WHOLE)
+        self.assertIn("crates of the library for cells", kernel.bar())
+        kernel.manager.interrupt_kernel()
+        self.assertIn("Interrupted", kernel.end())
+        kernel.start("table.rows()")
+        self.assertEqual(kernel.end(), "2")
+        kernel.start(ON_THE_WHOLE)
+        kernel.bar()
+        (self.folder / "hold-whole").unlink()
+        self.assertEqual(kernel.end(), "(true, 2, true, 1)")
         self.until(lambda: "library for cells: ready" in self.log())
         self.assertRegex(batch.stdout.read(), r"(?m)^ +44$")
         self.assertEqual(batch.wait(), 0)
