@@ -48,29 +48,33 @@ pub fn draw<DB: Canvas>(
         period.draw(area, &inside, pixel)?;
     }
     for (series, look) in chart.series.iter().zip(&looks) {
-        let colour = match series.kind {
-            Kind::Band => look.colour.mix(0.25),
-            Kind::Area(colour) => colour.into(),
-            _ => continue,
-        };
         let sides = |points: &[Point]| {
             let side = |sign: f64| points.iter().map(|it| place(it, sign * it.bar)).collect();
             [1.0, -1.0].map(side)
         };
-        let edges: [Vec<_>; 2] = sides(&series.points);
-        let mut kept = edges.map(|edge| thinning::visible(&edge, chart.size.0)).concat();
-        kept.sort_unstable();
-        kept.dedup();
-        let points = Vec::from_iter(kept.into_iter().map(|at| series.points[at]));
+        match series.kind {
+            Kind::Band if !series.points.is_empty() => {
+                let edges = thinning::envelope(sides(&series.points), chart.size.0);
+                shapes::band(area, &inside, edges, look.colour.mix(0.25))?;
+            }
+            // The envelope of an area would cover the area below it, so its edges are thinned like lines.
+            Kind::Area(colour) => {
+                let edges: [Vec<_>; 2] = sides(&series.points);
+                let mut kept = edges.map(|edge| thinning::visible(&edge, chart.size.0)).concat();
+                kept.sort_unstable();
+                kept.dedup();
+                let points = Vec::from_iter(kept.into_iter().map(|at| series.points[at]));
 
-        // A bitmap would show a stretch of an area without height as a line.
-        let is_band = series.kind == Kind::Band;
-        let has_area = |one: &Point, next: &Point| {
-            let flat = [one, next].iter().filter(|it| it.bar == 0.0).count();
-            is_band || flat == 0 || flat == 1 && one.x != next.x
-        };
-        for part in points.chunk_by(has_area).filter(|part| is_band || part.len() > 1) {
-            shapes::band(area, &inside, sides(part), colour)?;
+                // A bitmap would show a stretch without height as a line.
+                let has_area = |one: &Point, next: &Point| {
+                    let flat = [one, next].iter().filter(|it| it.bar == 0.0).count();
+                    flat == 0 || flat == 1 && one.x != next.x
+                };
+                for part in points.chunk_by(has_area).filter(|part| part.len() > 1) {
+                    shapes::band(area, &inside, sides(part), colour.into())?;
+                }
+            }
+            _ => {}
         }
     }
     super::areas::name_areas(area, chart, &inside, &place)?;

@@ -40,6 +40,19 @@ pub fn thinned(points: &[Place], width: u32) -> Vec<Place> {
     visible(points, width).into_iter().map(|at| points[at]).collect()
 }
 
+/// The upper and the lower edge of a band. If they have many points, each column keeps only the outermost.
+pub fn envelope([upper, lower]: [Vec<Place>; 2], width: u32) -> [Vec<Place>; 2] {
+    [(upper, -1), (lower, 1)].map(|(mut edge, outwards)| {
+        if edge.len() > width as usize {
+            let columns = edge.chunk_by(|a, b| a.0.div_euclid(COLUMN) == b.0.div_euclid(COLUMN));
+            let outermost =
+                |column: &[Place]| column.iter().copied().max_by_key(|it| it.1 * outwards);
+            edge = columns.filter_map(outermost).collect();
+        }
+        edge
+    })
+}
+
 /// The stretches of a line with gaps, with only their visible points. If there are many points, the gaps that are narrower
 /// than a column are closed, since the stroke would cover them anyway.
 pub fn stretches(all: Vec<Vec<Place>>, width: u32) -> Vec<Vec<Place>> {
@@ -77,6 +90,13 @@ mod tests {
     fn a_line_leaves_a_crowded_column_from_its_last_point() {
         let points = [(0, 5), (0, 0), (0, 9), (0, 3), (0, 4), (50, 4)];
         assert_eq!(thinned(&points, 1), [(0, 5), (0, 0), (0, 9), (0, 4), (50, 4)]);
+    }
+
+    #[test]
+    fn a_crowded_band_covers_all_its_points() {
+        let upper = vec![(0, 5), (1, 3), (2, 4), (3, 6)];
+        let lower = vec![(0, 9), (1, 7), (2, 8), (3, 12)];
+        assert_eq!(envelope([upper, lower], 3), [[(1, 3), (2, 4)], [(0, 9), (3, 12)]]);
     }
 
     #[test]
