@@ -138,6 +138,26 @@ impl<Call, Reply> Operation<Call, Reply> {
     }
 }
 
+/// An operation whose call and reply can only be printed. Code that takes these is compiled once for all objects.
+#[doc(hidden)]
+pub type Printable<'a> = Operation<&'a dyn Display, &'a dyn Display>;
+
+impl<Call: Display, Reply: Display> History<Call, Reply> {
+    #[doc(hidden)]
+    pub fn printable(&self) -> Vec<Printable<'_>> {
+        let all =
+            self.operations().iter().map(|Operation { process, call, invoked, end, ended }| {
+                let end = end.as_ref().map(|end| match end {
+                    End::Returned(reply) => End::Returned(reply as &dyn Display),
+                    End::TimedOut => End::TimedOut,
+                    End::Failed => End::Failed,
+                });
+                Printable { process: *process, call, invoked: *invoked, end, ended: *ended }
+            });
+        all.collect()
+    }
+}
+
 impl<Call: Display, Reply: Display> Operation<Call, Reply> {
     /// The operation in words: "write 3", "read → 3", "cas 1 2 ?" if it is pending, "write 4
     /// failed". The reply "ok" is left out.

@@ -57,6 +57,8 @@ pub use causal::{BadPattern, Causal, CausalModel};
 pub use convergence::Convergence;
 pub use edn::Edn;
 pub use hint::{Finds, Hint, RegisterHint};
+#[doc(hidden)]
+pub use history::Printable;
 pub use history::{End, Event, EventKind, History, Operation};
 pub use history_error::HistoryError;
 pub use initial_value::WithInitialValue;

@@ -2,10 +2,11 @@
 //! violated, each with a short run that shows the violation.
 
 use super::probe::Abilities;
+use super::protocol::{Protocol, Subject};
 use super::report::{Case, Mistake, Shown};
 use super::trial::{Trial, partial_partition};
 use super::violations::{Judge, Violation};
-use crate::cluster::{Kinds, PANICS, Protocol, Scenario, Seen, Workload, panicked, retention};
+use crate::cluster::{Kinds, PANICS, Scenario, Seen, panicked};
 use crate::guarantees::{Consistency, Fate, Fuzzer, Judgement, Successes};
 use pillars_core::number::grouped;
 use pillars_core::sim::replicate;
@@ -55,31 +56,30 @@ pub(crate) struct Tested {
 }
 
 impl Fuzzer {
-    /// Tests a protocol whose roles have these numbers of nodes.
+    /// Tests a protocol.
     #[track_caller]
-    #[inline(never)]
-    pub(crate) fn test<O: Workload>(&self, roles: &[usize], protocol: &dyn Protocol<O>) -> Tested {
-        self.consistency.must_apply::<O>();
+    pub(crate) fn test(&self, subject: &Subject, protocol: &dyn Protocol) -> Tested {
+        let Subject { roles, kinds, .. } = subject;
         let nodes: usize = roles.iter().sum();
         assert!(
             !roles.contains(&0) && (1..=1000).contains(&nodes),
             "Fuzzer: there must be from 1 to 1000 nodes, and at least 1 in each role, but there are {}",
             roles.iter().map(usize::to_string).collect::<Vec<_>>().join(" + ")
         );
-        let mut abilities = Abilities::of(protocol, roles, self);
+        let mut abilities = Abilities::of(protocol, subject, self);
         // The check for causal consistency does not cover the atomicity of a compare-and-set.
         abilities.conditional &= self.consistency != Consistency::Causal;
-        let (kinds, has_menu) = (Kinds::of::<O>(), protocol.has_menu() || self.has_usual_calls);
+        let has_menu = subject.has_menu || self.has_usual_calls;
         let judged = |trial: Trial, scenario: Scenario| {
             let patience = abilities.patience(scenario.pace());
-            self.judged(protocol, &kinds, trial, scenario, patience)
+            self.judged(protocol, subject, trial, scenario, patience)
         };
 
         let mut search = Search::of(self, &|trial, run| {
             judged(trial, trial.scenario(self, roles, run, abilities))
         });
         if kinds.varies && !has_menu {
-            search.vary(self, &kinds, &|trial, run| {
+            search.vary(self, kinds, &|trial, run| {
                 judged(
                     trial,
                     trial.scenario(self, roles, run, abilities).varied(trial == Trial::Healthy),
@@ -100,12 +100,11 @@ impl Fuzzer {
         }
 
         let Search { tried, cases, undecided, seen, mut successes, .. } = search.ranked();
-        let left_out =
-            match (successes.leave_out(&kinds, has_menu), self.consistency.left_out::<O>()) {
-                (Some(calls), Some(part)) => Some(format!("{calls}; {part}")),
-                (calls, part) => calls.or(part.map(str::to_owned)),
-            };
-        let shown = |at: u64| cases[at as usize].report(self, protocol);
+        let left_out = match (successes.leave_out(kinds, has_menu), subject.left_out) {
+            (Some(calls), Some(part)) => Some(format!("{calls}; {part}")),
+            (calls, part) => calls.or(part.map(str::to_owned)),
+        };
+        let shown = |at: u64| cases[at as usize].report(self, subject, protocol);
         let (mistakes, shown) = replicate(cases.len(), shown).into_iter().unzip();
         let (never, runs) = (successes.missing(), tried.iter().map(|it| it.runs).sum::<usize>());
         let doubt = never.first().cloned().or((undecided * UNDECIDED > runs).then(|| {
@@ -122,17 +121,17 @@ impl Fuzzer {
 
     /// Carries out a run, and finds its violations. If it only lacks progress, it is repeated with `patience` milliseconds
     /// more, because a correct protocol may be slow.
-    fn judged<O: Workload>(
+    fn judged(
         &self,
-        protocol: &dyn Protocol<O>,
-        kinds: &Kinds,
+        protocol: &dyn Protocol,
+        subject: &Subject,
         trial: Trial,
         scenario: Scenario,
         patience: f64,
     ) -> Judged {
         let judged = |scenario: &Scenario| {
-            let outcome = protocol.run(scenario, 0);
-            let judge = Judge { fuzzer: self, kinds, trial, scenario };
+            let outcome = protocol.run(scenario);
+            let judge = Judge { fuzzer: self, subject, trial, scenario };
             let ((violations, is_decided), mut successes) =
                 (judge.violations(&outcome), Successes::default());
             for operation in outcome.history.operations() {
@@ -146,7 +145,7 @@ impl Fuzzer {
             }
             let scenario = (!violations.is_empty()).then(|| scenario.clone());
             successes.has_updates = self.keeps_updates
-                && retention::<O>(&outcome.history, outcome.settled, None) != Retention::NoUpdates;
+                && outcome.history.retention(outcome.settled, None) != Retention::NoUpdates;
             let (steps, seen) = (outcome.steps, outcome.watched.seen);
             let is_undecided = !is_decided;
             Judged { scenario, violations, steps, is_undecided, seen, successes, is_last: false }

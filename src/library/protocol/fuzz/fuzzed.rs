@@ -2,13 +2,15 @@
 
 use super::campaign::{FuzzReport, Tested};
 use super::crossing::Crossing;
+use super::protocol::{Protocol as _, Subject};
 use super::report::{Lack, Mistake, Shown};
 use super::thinned::Thinned;
 use crate::actor::{Design, EVERY_CALL, Menu, Service, Value};
 use crate::check::{Stages, try_superseding};
-use crate::cluster::{Broken, FLOODS, KEPT, RETURNS, Schedule, Setting, varied};
+use crate::cluster::{Broken, FLOODS, KEPT, Kinds, RETURNS, Schedule, Setting, varied};
 use crate::guarantees::Consistency;
 use crate::replay::{Action, Ending, Replay, Starved, Step, Walked, Walks, World};
+use crate::simulate::Simulation;
 use pillars_core::sim::Rng;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -55,11 +57,24 @@ impl Fuzzed {
         let setting = Setting { nodes: design.roles.nodes(), round_trip: 0.0 };
         design.nodes().iter().for_each(|node| node.program.check(setting));
 
-        let (fuzzer, mut simulation) = (design.fuzzer.clone().seed(seed), Thinned::<O>::of(design));
-        let mut tested = fuzzer.test(&design.roles.sizes(), &simulation);
+        let model = design.fuzzer.consistency;
+        model.must_apply::<O>();
+        let subject = Subject {
+            roles: design.roles.sizes(),
+            kinds: Kinds::of::<O>(),
+            has_conditions: O::conditional(0, 1, &mut Rng::new(0, 0, "probe")).is_some(),
+            may_abort: O::MAY_ABORT,
+            has_menu: design.menu.is_some(),
+            owes: design.states_progress(),
+            left_out: model.left_out::<O>(),
+        };
+        let mut simulation =
+            Thinned::of(design, |design| Box::new(Simulation::<O>::checked(design)));
+        let fuzzer = design.fuzzer.clone().seed(seed);
+        let mut tested = fuzzer.test(&subject, &simulation);
         if tested.check.mistakes.is_empty() && simulation.has_missed() {
-            simulation = Thinned::in_full(design);
-            tested = fuzzer.test(&design.roles.sizes(), &simulation);
+            simulation = simulation.in_full();
+            tested = fuzzer.test(&subject, &simulation);
         }
 
         let call = |number: usize, random: &mut Rng| match design.menu {

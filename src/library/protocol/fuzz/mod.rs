@@ -7,6 +7,7 @@ mod diagram;
 mod fuzzed;
 mod nemesis;
 mod probe;
+mod protocol;
 mod report;
 mod shrink;
 mod simulated;

@@ -1,8 +1,8 @@
 //! Finds out, in a few runs, how fast a protocol is and what it supports.
 
+use super::protocol::{Observed, Protocol, Subject};
 use crate::cluster::{
-    FaultKind, Indexes, Outcome, Pace, Protocol, REPLACED, Scenario, Swarm, Theme, Timers,
-    Workload, panicked,
+    FaultKind, Indexes, Pace, REPLACED, Scenario, Swarm, Theme, Timers, panicked,
 };
 use crate::guarantees::Fuzzer;
 use pillars_core::sim::{Distribution, Rng};
@@ -23,12 +23,13 @@ pub(super) struct Abilities {
 }
 
 impl Abilities {
-    pub fn of<O: Workload>(protocol: &dyn Protocol<O>, roles: &[usize], fuzzer: &Fuzzer) -> Self {
+    pub fn of(protocol: &dyn Protocol, subject: &Subject, fuzzer: &Fuzzer) -> Self {
+        let roles = &subject.roles;
         let nodes = roles.iter().sum();
-        let base = Scenario::nodes(nodes).roles(roles.to_vec()).caught();
+        let base = Scenario::nodes(nodes).roles(roles.clone()).caught();
         // The trials report a panic.
         let run = |scenario: Scenario| {
-            catch_unwind(AssertUnwindSafe(|| protocol.run(&scenario, 0))).map_err(panicked).ok()
+            catch_unwind(AssertUnwindSafe(|| protocol.run(&scenario))).map_err(panicked).ok()
         };
         let timers_in = |scenario: Scenario, pace: Pace| {
             let short = scenario.think(100.0).steps(4_000 * nodes as u64).measuring_timers();
@@ -45,17 +46,17 @@ impl Abilities {
         let calm = base.latency(Distribution::deterministic(1.0)).steps(40_000 * nodes as u64);
         let run = |it: Scenario| run(it.paced(timers.coarse_pace()));
         let busy = calm.clone().think(5.0).until(1_500.0).audited(Indexes::Exact);
-        let is_shifted = |it: Outcome<O>| it.broken.is_some_and(|it| it.property == REPLACED);
+        let is_shifted = |it: Observed| it.broken.is_some_and(|it| it.property == REPLACED);
         let indexes = match run(busy).is_some_and(is_shifted) {
             true => Indexes::UntilCompaction,
             false => Indexes::Exact,
         };
         let idle = calm.clone().clients(1).think(1e9).until(2_000.0);
         let needs_requests = run(idle).is_some_and(|it| it.messages.0 < 20 * nodes as u64);
-        let exist = O::conditional(0, 1, &mut Rng::new(0, 0, "probe")).is_some();
         let mixed = calm.clients(1).think(5.0).until(2_000.0).reads(0.0).conditional(0.5);
-        let conditional = exist && run(mixed).is_some_and(|it| has_conditions(&it));
-        Self { indexes, conditional, needs_requests, owes: protocol.owes(), timers }
+        let conditional =
+            subject.has_conditions && run(mixed).is_some_and(|it| has_conditions(&it));
+        Self { indexes, conditional, needs_requests, owes: subject.owes, timers }
     }
 
     /// Draws the pace of a run, which may have to be long.
@@ -72,8 +73,6 @@ impl Abilities {
 }
 
 /// Whether some conditional requests of a run have succeeded and some have failed.
-fn has_conditions<O: Workload>(outcome: &Outcome<O>) -> bool {
-    let replies = || outcome.history.operations().iter().filter_map(|it| it.reply());
-    let has = |result: bool| replies().any(|reply| O::has_succeeded(reply) == Some(result));
-    outcome.broken.is_none() && has(true) && has(false)
+fn has_conditions(outcome: &Observed) -> bool {
+    outcome.broken.is_none() && [true, false].iter().all(|it| outcome.history.has_condition(*it))
 }

@@ -1,12 +1,11 @@
 //! Turns a failing run into the report of a mistake.
 
 use super::diagram::{essentials, from_request};
+use super::protocol::{Protocol, Subject};
 use super::shrink::shortened;
 use super::trial::Trial;
 use super::violations::{Judge, Violation};
-use crate::cluster::{
-    FLOODS, FaultKind, Kinds, LogChange, Outcome, Protocol, Scenario, Schedule, SpaceTime, Workload,
-};
+use crate::cluster::{FLOODS, FaultKind, LogChange, Scenario, Schedule, SpaceTime};
 use crate::guarantees::Fuzzer;
 
 /// A property that a node violated, with a run that shows the violation.
@@ -85,10 +84,11 @@ impl Case {
     }
 
     /// Shrinks the run and describes it. Also returns its steps.
-    pub fn report<O: Workload>(
+    pub fn report(
         &self,
         fuzzer: &Fuzzer,
-        protocol: &dyn Protocol<O>,
+        subject: &Subject,
+        protocol: &dyn Protocol,
     ) -> (Mistake, Option<Shown>) {
         let Self { trial, violation, runs, .. } = self;
         let property = violation.property;
@@ -102,19 +102,20 @@ impl Case {
         let Some(scenario) = &self.scenario else {
             return (mistake(violation.text().to_owned(), SpaceTime::default(), vec![]), None);
         };
-        let kinds = &Kinds::of::<O>();
-        let judge = Judge { fuzzer, kinds, trial: *trial, scenario };
-        let whole = protocol.record(scenario, 0);
+        let judge = Judge { fuzzer, subject, trial: *trial, scenario };
+        let whole = protocol.follow(&Schedule::unrecorded(scenario, 0), false).2;
         // Leaving out steps would itself prevent progress, and a run with a runaway handler is too slow to repeat often.
         let is_shrunk = violation.is_safety && !violation.is_runaway();
         let mut schedule = whole.clone();
         if is_shrunk {
-            let fails = |outcome: &Outcome<O>, steps: &Schedule| {
-                (fuzzer.allows(FaultKind::Loss) || !steps.has_gaps)
-                    && judge.violates(property, outcome)
-                    && protocol.admits(steps)
+            let fails = |schedule: &Schedule| {
+                let (outcome, _, steps) = protocol.follow(schedule, false);
+                let fails = (fuzzer.allows(FaultKind::Loss) || !steps.has_gaps)
+                    && judge.violates(property, &outcome)
+                    && protocol.admits(&steps);
+                fails.then_some(steps)
             };
-            schedule = shortened(whole.until(violation.at), protocol, EFFORT, &fails).0;
+            schedule = shortened(whole.until(violation.at), EFFORT, &fails).0;
         }
         let (outcome, run, schedule) = protocol.follow(&schedule, true);
         let (violations, _) = judge.violations(&outcome);
@@ -124,7 +125,8 @@ impl Case {
             return (mistake(what.to_owned(), SpaceTime::default(), vec![]), None);
         };
         let (shown, names) = (&violations[place], run.processes.clone());
-        let run = run.with_clients_of(&outcome, shown.operation(), MOST_LANES);
+        let operations = outcome.history.operations();
+        let run = run.with_clients_of(&operations, &outcome.asked, shown.operation(), MOST_LANES);
         let cause = violations[..place].first();
         let mut what = shown.describe(cause, &outcome, &names, &|time| run.time(time));
         if property == FLOODS
@@ -134,9 +136,7 @@ impl Case {
             what += &format!("{stop} Most of the messages are {kind}");
         }
         let run = match shown.operation().filter(|_| !shown.is_safety) {
-            Some(it) => {
-                from_request(run, outcome.history.operations()[it].invoked, scenario.waits().0)
-            }
+            Some(it) => from_request(run, operations[it].invoked, scenario.waits().0),
             None => essentials(run, &outcome.logs, shown.at, fuzzer.allows(FaultKind::Loss)),
         };
         let loses = !matches!(trial, Trial::Healthy | Trial::Minority);
@@ -144,8 +144,7 @@ impl Case {
         let lack = (!shown.is_safety).then(|| Lack { requests: shown.operations(), calm, loses });
         let is_blamed =
             |at: usize| scenario.is_varied && (shown.is_safety || shown.operation() == Some(at));
-        let calls =
-            outcome.history.operations().iter().enumerate().filter(|(at, _)| is_blamed(*at));
+        let calls = operations.iter().enumerate().filter(|(at, _)| is_blamed(*at));
         let calls = calls.map(|(_, it)| it.call.to_string()).collect();
         if let Some(links) = scenario.lasting_cut(&names) {
             what += &format!(". No message passes {links}");

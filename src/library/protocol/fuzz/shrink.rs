@@ -2,16 +2,16 @@
 //! The method is delta debugging (Zeller and Hildebrandt, 2002), which Scott and others (2016) applied to the
 //! schedules of distributed systems.
 
-use crate::cluster::{Outcome, Protocol, Schedule, Workload};
+use crate::cluster::Schedule;
 
 /// Shrinks a failing schedule to one from which no step can be removed. Also returns the number of runs that this
 /// took. Large blocks of steps are removed first, and later steps before the earlier ones on which they may depend.
-/// Shrinking ends early when about `effort` steps have been replayed.
-pub(crate) fn shortened<O: Workload>(
+/// Shrinking ends early when about `effort` steps have been replayed. `fails` follows a schedule, and if the run fails,
+/// returns the steps that did happen.
+pub(crate) fn shortened(
     mut schedule: Schedule,
-    protocol: &dyn Protocol<O>,
     mut effort: usize,
-    fails: &dyn Fn(&Outcome<O>, &Schedule) -> bool,
+    fails: &dyn Fn(&Schedule) -> Option<Schedule>,
 ) -> (Schedule, usize) {
     let mut size = schedule.len().div_ceil(2);
     let (mut tried, mut before) = (1, schedule.len());
@@ -22,9 +22,8 @@ pub(crate) fn shortened<O: Workload>(
             let Some(left) = effort.checked_sub(schedule.len()) else { return (schedule, tried) };
             effort = left;
             let start = end.saturating_sub(size);
-            let (outcome, _, taken) = protocol.follow(&schedule.without(start..end), false);
             tried += 1;
-            if fails(&outcome, &taken) {
+            if let Some(taken) = fails(&schedule.without(start..end)) {
                 (schedule, is_shorter) = (taken, true);
             }
             end = start.min(schedule.len());

@@ -4,12 +4,11 @@
 //! length. A bug that causes a storm of retries makes runs of 500,000 steps, and each of those would take minutes. Thinning
 //! only hastens a failure: before a system passes, its long runs are repeated with a check after every step.
 
-use crate::actor::{Condition, Design, Service};
-use crate::cluster::{Outcome, Protocol, Scenario, Schedule, SpaceTime};
+use super::protocol::{Observed, Protocol};
+use crate::actor::{Condition, Design};
+use crate::cluster::{Scenario, Schedule, SpaceTime};
 use crate::replay::Step;
-use crate::simulate::Simulation;
 use pillars_core::sim::replicate::in_parallel;
-use std::marker::PhantomData;
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -19,49 +18,44 @@ use std::sync::{Arc, Mutex, PoisonError};
 const DENSE: usize = 20_000;
 const STRIDE: usize = 101;
 
-pub(crate) struct Thinned<'a, O> {
+/// Makes the simulation of a system, for the type of its object.
+pub(crate) type Simulated = fn(&Arc<Design>) -> Box<dyn Protocol + '_>;
+
+pub(crate) struct Thinned<'a> {
     design: &'a Arc<Design>,
+    simulated: Simulated,
     /// The number of steps at the start of a run after each of which the invariants are checked.
     dense: usize,
-    /// The scenario and the number of each run in which a check was left out.
-    long_runs: Mutex<Vec<(Scenario, u64)>>,
-    object: PhantomData<fn() -> O>,
+    /// The scenario of each run in which a check was left out.
+    long_runs: Mutex<Vec<Scenario>>,
 }
 
-impl<'a, O: Service> Thinned<'a, O> {
-    pub const fn of(design: &'a Arc<Design>) -> Self {
-        Self { design, dense: DENSE, long_runs: Mutex::new(vec![]), object: PhantomData }
+impl<'a> Thinned<'a> {
+    pub const fn of(design: &'a Arc<Design>, simulated: Simulated) -> Self {
+        Self { design, simulated, dense: DENSE, long_runs: Mutex::new(vec![]) }
     }
 
     /// The same system with a check after every step.
-    pub fn in_full(design: &'a Arc<Design>) -> Self {
-        Self { dense: usize::MAX, ..Self::of(design) }
+    pub fn in_full(&self) -> Self {
+        Self { dense: usize::MAX, ..Self::of(self.design, self.simulated) }
     }
 
     /// Repeats the long runs so far with a check after every step, and returns whether one of them breaks an invariant.
     pub fn has_missed(&self) -> bool {
         let runs = self.long_runs.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_broken = |at: usize| {
-            let (scenario, number) = &runs[at];
-            Simulation::<O>::checked(self.design).run(scenario, *number).broken.is_some()
-        };
+        let is_broken = |at: usize| (self.simulated)(self.design).run(&runs[at]).broken.is_some();
         in_parallel(runs.len(), is_broken).contains(&true)
     }
 
-    /// The steps of a schedule without their times.
-    pub fn steps(&self, schedule: &Schedule) -> Vec<Step> {
-        self.once(|simulation| simulation.steps(schedule)).0
-    }
-
     /// Gives `run` a simulation for one run. Returns its result, and whether a check was left out.
-    fn once<T>(&self, run: impl FnOnce(&Simulation<O>) -> T) -> (T, bool) {
+    fn once<T>(&self, run: impl FnOnce(&dyn Protocol) -> T) -> (T, bool) {
         let (mut design, mut counters) = (Design::clone(self.design), vec![]);
         for (_, holds) in &mut design.invariants {
             let steps = Arc::new(AtomicUsize::new(0));
             *holds = thinned(holds.clone(), self.dense, steps.clone());
             counters.push(steps);
         }
-        let result = run(&Simulation::checked(&Arc::new(design)));
+        let result = run(&*(self.simulated)(&Arc::new(design)));
         (result, counters.iter().any(|steps| steps.load(Relaxed) > self.dense))
     }
 }
@@ -74,33 +68,24 @@ fn thinned(holds: Condition, dense: usize, steps: Arc<AtomicUsize>) -> Condition
     })
 }
 
-impl<O: Service> Protocol<O> for Thinned<'_, O> {
-    fn run(&self, scenario: &Scenario, number: u64) -> Outcome<O> {
-        let (outcome, is_long) = self.once(|simulation| simulation.run(scenario, number));
+impl Protocol for Thinned<'_> {
+    fn run(&self, scenario: &Scenario) -> Observed {
+        let (outcome, is_long) = self.once(|protocol| protocol.run(scenario));
         if is_long {
-            let mut runs = self.long_runs.lock().unwrap_or_else(PoisonError::into_inner);
-            runs.push((scenario.clone(), number));
+            self.long_runs.lock().unwrap_or_else(PoisonError::into_inner).push(scenario.clone());
         }
         outcome
     }
 
-    fn trace(&self, scenario: &Scenario, number: u64) -> (Outcome<O>, SpaceTime) {
-        self.once(|simulation| simulation.trace(scenario, number)).0
+    fn follow(&self, schedule: &Schedule, is_drawn: bool) -> (Observed, SpaceTime, Schedule) {
+        self.once(|protocol| protocol.follow(schedule, is_drawn)).0
     }
 
-    fn follow(&self, schedule: &Schedule, is_drawn: bool) -> (Outcome<O>, SpaceTime, Schedule) {
-        self.once(|simulation| simulation.follow(schedule, is_drawn)).0
-    }
-
-    fn owes(&self) -> bool {
-        Simulation::<O>::checked(self.design).owes()
-    }
-
-    fn has_menu(&self) -> bool {
-        Simulation::<O>::checked(self.design).has_menu()
+    fn steps(&self, schedule: &Schedule) -> Vec<Step> {
+        self.once(|protocol| protocol.steps(schedule)).0
     }
 
     fn admits(&self, schedule: &Schedule) -> bool {
-        Simulation::<O>::checked(self.design).admits(schedule)
+        (self.simulated)(self.design).admits(schedule)
     }
 }

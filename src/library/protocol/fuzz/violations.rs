@@ -1,16 +1,15 @@
 //! The promises by which the fuzzer judges a single run.
 
+use super::protocol::{Observed, Subject};
 use super::trial::Trial;
 use crate::cluster::{
-    Asked, Broken, Debt, FLOODS, FaultKind, KEPT, Kinds, Outcome, REPLACED, RETURNS, Scenario,
-    Workload, is_read, kind_of, retention,
+    Asked, Broken, Debt, FLOODS, FaultKind, KEPT, REPLACED, RETURNS, Scenario, kind_of,
 };
 use crate::guarantees::{
-    ANSWERED, AVAILABLE, CHECKER, Consistency, Fuzzer, Inconsistency, Liveness, PARTIAL, RECOVERS,
-    Undecided,
+    ANSWERED, AVAILABLE, Consistency, Fuzzer, Inconsistency, Liveness, PARTIAL, RECOVERS, Undecided,
 };
 use pillars_core::sorting::SharedSort as _;
-use pillars_history::consistency::{Operation, Retention};
+use pillars_history::consistency::{Printable, Retention};
 
 /// A property that a run violates.
 pub(super) struct Violation {
@@ -69,10 +68,10 @@ impl Violation {
 
     /// The violation in words, followed by its `cause`: an earlier violation in the run. `nodes` are the names of the nodes,
     /// and `time` formats a time.
-    pub fn describe<O: Workload>(
+    pub fn describe(
         &self,
         cause: Option<&Self>,
-        outcome: &Outcome<O>,
+        outcome: &Observed,
         nodes: &[String],
         time: &dyn Fn(f64) -> String,
     ) -> String {
@@ -80,7 +79,7 @@ impl Violation {
         let client = |it: usize| format!("the client of {}", nodes[outcome.asked[it].node]);
         let what = match &self.evidence {
             Evidence::Told(what) => what.clone(),
-            Evidence::Inconsistent(found) => found.told::<O>(history, &client, Some(time)),
+            Evidence::Inconsistent(found) => history.told(found, &client, time),
             Evidence::Disagreement(one, other) => {
                 let [one, other] = [*one, *other]
                     .map(|it| format!("{} gets “{}”", client(it), operations[it].label()));
@@ -118,14 +117,14 @@ impl Violation {
 /// Judges the runs of a scenario by the promises of a fuzzer.
 pub(super) struct Judge<'a> {
     pub fuzzer: &'a Fuzzer,
-    pub kinds: &'a Kinds,
+    pub subject: &'a Subject,
     pub trial: Trial,
     pub scenario: &'a Scenario,
 }
 
 impl Judge<'_> {
     /// The violations in a run, the earliest first, and whether the checker has decided its history.
-    pub fn violations<O: Workload>(&self, outcome: &Outcome<O>) -> (Vec<Violation>, bool) {
+    pub fn violations(&self, outcome: &Observed) -> (Vec<Violation>, bool) {
         let broken = outcome.broken.as_ref();
         let broken = broken.map(|it| Violation::told(it.property, it.at, it.what.clone()));
         let inconsistent = self.inconsistent(outcome);
@@ -156,18 +155,15 @@ impl Judge<'_> {
     }
 
     /// Whether a run violates this safety property.
-    pub fn violates<O: Workload>(&self, property: &str, outcome: &Outcome<O>) -> bool {
+    pub fn violates(&self, property: &str, outcome: &Observed) -> bool {
         outcome.broken.as_ref().is_some_and(|it| it.property == property)
             || property == self.fuzzer.consistency.safety_name()
                 && matches!(self.inconsistent(outcome), Ok(Some(_)))
     }
 
-    fn inconsistent<O: Workload>(
-        &self,
-        outcome: &Outcome<O>,
-    ) -> Result<Option<Violation>, Undecided> {
+    fn inconsistent(&self, outcome: &Observed) -> Result<Option<Violation>, Undecided> {
         let model = self.fuzzer.consistency;
-        Ok(model.inconsistency::<O>(CHECKER, &outcome.history)?.map(|found| {
+        Ok(outcome.history.inconsistency(model)?.map(|found| {
             let (at, evidence) = (found.at, Evidence::Inconsistent(found));
             Violation {
                 property: model.safety_name(),
@@ -189,7 +185,7 @@ impl Judge<'_> {
     }
 
     /// The protocol's own promises of progress that have been due for half of the time to settle.
-    fn owed<O: Workload>(&self, outcome: &Outcome<O>) -> Vec<Violation> {
+    fn owed(&self, outcome: &Observed) -> Vec<Violation> {
         let (_, settling) = self.scenario.waits();
         let is_promised = self.fuzzer.stated_liveness() >= self.level().1;
         let mut all: Vec<Violation> = vec![];
@@ -222,30 +218,28 @@ impl Judge<'_> {
     }
 
     /// Two final reads that contradict eventual consistency, if there are any.
-    fn disagreement<O: Workload>(&self, outcome: &Outcome<O>) -> Option<Violation> {
+    fn disagreement(&self, outcome: &Observed) -> Option<Violation> {
         if self.fuzzer.consistency != Consistency::Eventual {
             return None;
         }
         let operations = outcome.history.operations();
         let all = 0..operations.len();
-        let is_read = |it: &Operation<_, _>| it.reply().is_some() && is_read::<O>(&it.call);
+        let is_read =
+            |at: &usize| operations[*at].reply().is_some() && outcome.history.is_read(*at);
         let finals = all.filter(|it| outcome.asked[*it].is_final);
-        let reads: Vec<usize> = finals.filter(|it| is_read(&operations[*it])).collect();
-        let differ = |one: &Operation<_, _>, other: &Operation<_, _>| {
-            one.call == other.call && one.end != other.end
-        };
+        let reads: Vec<usize> = finals.filter(is_read).collect();
         let (one, other) = reads.iter().find_map(|&one| {
-            Some((one, *reads.iter().find(|other| differ(&operations[one], &operations[**other]))?))
+            Some((one, *reads.iter().find(|other| outcome.history.differ(one, **other))?))
         })?;
         Some(lack(Consistency::Eventual.name(), outcome, Evidence::Disagreement(one, other)))
     }
 
     /// A final read that misses an acknowledged update, if the protocol promises to keep them.
-    fn loss<O: Workload>(&self, outcome: &Outcome<O>) -> Result<Option<Violation>, Undecided> {
+    fn loss(&self, outcome: &Observed) -> Result<Option<Violation>, Undecided> {
         if !self.fuzzer.keeps_updates {
             return Ok(None);
         }
-        match retention::<O>(&outcome.history, outcome.settled, Some(&outcome.watched.crashes)) {
+        match outcome.history.retention(outcome.settled, Some(&outcome.watched.crashes)) {
             Retention::Lost(read, why) => Ok(Some(lack(KEPT, outcome, Evidence::Lost(read, why)))),
             Retention::Kept | Retention::NoUpdates => Ok(None),
             Retention::Unknown => Err(Undecided),
@@ -254,9 +248,9 @@ impl Judge<'_> {
 
     /// A lack of progress late in a partial partition: a kind of call that succeeds at no node, or a promise
     /// about the nodes that stays due.
-    fn stalled<O: Workload>(&self, outcome: &Outcome<O>) -> Option<Violation> {
+    fn stalled(&self, outcome: &Observed) -> Option<Violation> {
         let (end, (timeout, settling)) = (self.scenario.end(), self.scenario.waits());
-        let operations = outcome.history.operations().iter().enumerate();
+        let operations = outcome.history.operations().into_iter().enumerate();
         let late = operations.filter(|(_, it)| (end - 3.0 * timeout..end).contains(&it.invoked));
         let late: Vec<_> = late
             .map(|(at, it)| (at, kind_of(&it.call.to_string()), it.reply().is_some()))
@@ -275,7 +269,7 @@ impl Judge<'_> {
     }
 
     /// A request that must be answered and is not, if there is one.
-    fn unanswered<O: Workload>(&self, outcome: &Outcome<O>) -> Option<Violation> {
+    fn unanswered(&self, outcome: &Observed) -> Option<Violation> {
         let (property, level) = self.level();
         if self.fuzzer.liveness < level {
             return None;
@@ -284,17 +278,18 @@ impl Judge<'_> {
         // Without recovery, only requests from three timeouts to one before the end must be answered. The cluster has had
         // time for several elections by then, and still has time to answer before the faults end.
         let (end, (timeout, _)) = (self.scenario.end(), self.scenario.waits());
-        let is_further = |call: &O::Call| self.kinds.further.contains(&kind_of(&call.to_string()));
-        let is_due = |(it, asked): &(&Operation<_, _>, &Asked)| match property {
-            _ if self.scenario.is_varied && it.has_failed() && is_further(&it.call) => false,
+        let is_further =
+            |it: &Printable| self.subject.kinds.further.contains(&kind_of(&it.call.to_string()));
+        let is_due = |(it, asked): &(&Printable, &Asked)| match property {
+            _ if self.scenario.is_varied && it.has_failed() && is_further(it) => false,
             RECOVERS => asked.is_final,
             _ => (end - 3.0 * timeout..end - timeout).contains(&it.invoked),
         };
         let due = || operations.iter().zip(&outcome.asked).enumerate().filter(|it| is_due(&it.1));
         // A node that is down refuses its clients, so refusals count against availability only if no request is answered.
         let are_all_refused = !due().any(|(_, (it, _))| it.reply().is_some());
-        let is_late = |it: &Operation<_, _>| match property {
-            ANSWERED if O::MAY_ABORT && !are_all_refused => it.is_pending(),
+        let is_late = |it: &Printable| match property {
+            ANSWERED if self.subject.may_abort && !are_all_refused => it.is_pending(),
             AVAILABLE if !are_all_refused => it.reply().is_none() && !it.has_failed(),
             _ => it.reply().is_none(),
         };
@@ -307,11 +302,7 @@ impl Judge<'_> {
 }
 
 /// A lack of progress.
-fn lack<O: Workload>(
-    property: &'static str,
-    outcome: &Outcome<O>,
-    evidence: Evidence,
-) -> Violation {
+fn lack(property: &'static str, outcome: &Observed, evidence: Evidence) -> Violation {
     let has_loss = !outcome.history.notes().is_empty();
     Violation { property, at: outcome.settled, is_safety: false, has_loss, evidence }
 }

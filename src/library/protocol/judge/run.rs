@@ -3,9 +3,7 @@
 use super::budget::{Budget, Figure};
 use super::faults::Layout;
 use crate::actor::{EVERY_CALL, Service};
-use crate::cluster::{
-    FLOODS, Indexes, Load, Outcome, Pace, Protocol, RETURNS, Scenario, Schedule, Timers,
-};
+use crate::cluster::{FLOODS, Indexes, Load, Outcome, Pace, RETURNS, Scenario, Schedule, Timers};
 use crate::fuzz::shortened;
 use crate::replay::Replay;
 use crate::simulate::Simulation;
@@ -231,11 +229,12 @@ impl<O: Service> Run<O> {
         how: Examination,
     ) -> Failure {
         let simulation = self.simulation(system);
-        let fails = |it: &Outcome<O>, _: &Schedule| {
+        let fails = |schedule: &Schedule| {
+            let (outcome, _, taken) = simulation.follow(schedule, false);
             (how.progress)();
-            breach(system, it).is_some_and(|it| it.0 == property)
+            breach(system, &outcome).is_some_and(|it| it.0 == property).then_some(taken)
         };
-        let short = whole.map(|whole| shortened(whole.until(at), &simulation, EFFORT, &fails).0);
+        let short = whole.map(|whole| shortened(whole.until(at), EFFORT, &fails).0);
         let run = short.as_ref().and_then(|short| simulation.replay(short, SHOWN));
         if let Some(failure) = run.clone().and_then(|run| Failure::shown(run, how)) {
             return failure;

@@ -9,8 +9,8 @@ pub(crate) use nodes::simulate;
 pub(crate) use observer::Observer;
 
 use crate::actor::{Design, Service};
-use crate::cluster::{Calls, Load, Menu, Outcome, Plan, Protocol, Scenario, Schedule, SpaceTime};
-use crate::replay::{Step, World};
+use crate::cluster::{Calls, Load, Menu, Outcome, Plan, Scenario, Schedule, SpaceTime};
+use crate::replay::Step;
 use std::sync::Arc;
 
 pub(crate) struct Simulation<'a, O: Service> {
@@ -47,39 +47,32 @@ impl<'a, O: Service> Simulation<'a, O> {
         let mut calls = Calls::<O>::of(self.load.clone()).listed(self.menu.clone());
         simulate(self.design, plan, &mut calls, steps, None).with(calls)
     }
-}
 
-impl<O: Service> Protocol<O> for Simulation<'_, O> {
-    fn has_menu(&self) -> bool {
-        self.menu.is_some()
-    }
-
-    fn owes(&self) -> bool {
-        self.design.states_progress()
-    }
-
-    fn admits(&self, schedule: &Schedule) -> bool {
-        let assumed = &self.design.fuzzer;
-        !assumed.is_ordered() && !assumed.timers_wait() || {
-            let steps = self.steps(schedule);
-            let world = World::after(self.design, &steps, false);
-            world.latest.early_timer.is_none()
-                && (world.breach.is_some() || world.steps.len() == steps.len())
-        }
-    }
-
-    fn run(&self, scenario: &Scenario, number: u64) -> Outcome<O> {
+    /// Carries out the run with this number.
+    pub(crate) fn run(&self, scenario: &Scenario, number: u64) -> Outcome<O> {
         self.carry_out(Plan::run(scenario, number, false), None).0
     }
 
-    fn trace(&self, scenario: &Scenario, number: u64) -> (Outcome<O>, SpaceTime) {
+    /// Carries out the run with this number, and draws it.
+    pub(crate) fn trace(&self, scenario: &Scenario, number: u64) -> (Outcome<O>, SpaceTime) {
         let (outcome, drawn, _) = self.carry_out(Plan::run(scenario, number, true), None);
         (outcome, drawn)
     }
 
-    fn follow(&self, schedule: &Schedule, is_drawn: bool) -> (Outcome<O>, SpaceTime, Schedule) {
+    /// Carries out the steps of a schedule. Returns the outcome, the diagram if `is_drawn` is set, and the steps that did
+    /// happen.
+    pub(crate) fn follow(
+        &self,
+        schedule: &Schedule,
+        is_drawn: bool,
+    ) -> (Outcome<O>, SpaceTime, Schedule) {
         let (outcome, drawn, taken) =
             self.carry_out(Plan::follow(schedule, is_drawn).unrecorded(), None);
         (outcome, drawn, taken.unwrap_or_else(|| schedule.clone()))
+    }
+
+    /// Records all steps of a run.
+    pub(crate) fn record(&self, scenario: &Scenario, number: u64) -> Schedule {
+        self.follow(&Schedule::unrecorded(scenario, number), false).2
     }
 }

@@ -11,7 +11,7 @@ use crate::actor::{
     Typed, Value, history, program_of, short,
 };
 use crate::check::{ModelCheck, StateSearch};
-use crate::cluster::{FaultKind, Outcome, Protocol, Scenario, ScenarioResults, SpaceTime};
+use crate::cluster::{FaultKind, Outcome, Scenario, ScenarioResults, SpaceTime};
 use crate::encoding::Data;
 use crate::fuzz::{Fuzzed, mark_inventions};
 use crate::guarantees::{

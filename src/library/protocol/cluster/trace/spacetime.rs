@@ -5,7 +5,7 @@ use crate::cluster::outcome::{Asked, Outcome};
 use crate::cluster::workload::Workload;
 use pillars_core::number::apart;
 use pillars_core::sorting::SharedSort as _;
-use pillars_history::consistency::End;
+use pillars_history::consistency::{End, Printable};
 use std::cmp::Reverse;
 use std::ops::Range;
 
@@ -91,19 +91,20 @@ impl SpaceTime {
     /// assert_eq!(run.with_clients(&outcome).processes[3], "client of node 0");
     /// ```
     pub fn with_clients<O: Workload>(self, outcome: &Outcome<O>) -> Self {
-        self.with_clients_of(outcome, None, usize::MAX)
+        self.with_clients_of(&outcome.history.printable(), &outcome.asked, None, usize::MAX)
     }
 
     /// Adds clients until the diagram has `most` processes: the client of the operation `first`, and then the clients
     /// with the most recent requests.
-    pub(crate) fn with_clients_of<O: Workload>(
+    pub(crate) fn with_clients_of(
         mut self,
-        outcome: &Outcome<O>,
+        operations: &[Printable],
+        asked: &[Asked],
         first: Option<usize>,
         most: usize,
     ) -> Self {
         let nodes = self.processes.len();
-        let operations = outcome.history.operations().iter().zip(&outcome.asked);
+        let operations = operations.iter().zip(asked);
         let mut clients: Vec<(usize, usize)> = vec![];
         let first = first.and_then(|it| operations.clone().nth(it));
         for (operation, asked) in first.into_iter().chain(operations.clone().rev()) {
