@@ -1,7 +1,7 @@
 //! The formats of a figure: HTML, PNG for print, and a line of text.
 
 use super::tips::{self, Tip};
-use super::{compact, dashes};
+use super::{compact, dash_array};
 use crate::Bundle;
 use crate::text::{content, escape, printable, with_collapsed_hint};
 use base64::{Engine, engine::general_purpose::STANDARD};
@@ -174,7 +174,7 @@ fn drawn(picture: &impl Picture) -> (String, Vec<Tip>) {
     let tips = done(picture.draw(&area));
     done(area.present());
     drop(area);
-    let svg = dashes::written(&svg);
+    let svg = dash_array::written(&svg);
     (if picture.is_still() { compact::svg(&svg) } else { svg }, tips)
 }
 

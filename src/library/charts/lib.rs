@@ -7,6 +7,7 @@ mod bundle;
 mod caption;
 mod checks;
 mod compact;
+mod dash_array;
 mod heat;
 mod histogram;
 mod infinite;
@@ -26,8 +27,6 @@ mod values;
 mod words;
 
 // The animations and the space-time diagrams in `pillars::chart` are drawn with these.
-#[doc(hidden)]
-pub mod dashes;
 #[doc(hidden)]
 pub mod diagram;
 #[doc(hidden)]
@@ -52,6 +51,8 @@ pub mod series;
 pub mod shapes;
 #[doc(hidden)]
 pub mod sharing;
+#[doc(hidden)]
+pub mod strokes;
 #[doc(hidden)]
 pub mod text;
 #[doc(hidden)]

@@ -5,9 +5,10 @@ use super::figure::{Canvas, Failure};
 use super::pen::{COLOURS, Lettering, TEXT, style, width};
 use super::placing::{Area, Dot, Places, side_by_side};
 use super::scale::{Scale, off_scale};
+use super::strokes::{dashed_line, solid_line};
 use super::tips::{Tip, Tips};
 use super::values::{self, Bar};
-use super::{Chart, Kind, Point, Series, dashes, infinite, periods, shapes, thinning};
+use super::{Chart, Kind, Point, Series, infinite, periods, shapes, thinning};
 use pillars_core::number::{label, thousands};
 use plotters::coord::Shift;
 use plotters::prelude::*;
@@ -328,46 +329,11 @@ pub fn line<DB: Canvas>(
     }
     let width = if look.nth % 4 == 3 { THIN } else { STROKE };
     match look.nth % 4 {
-        1 => dashes::line(area, points, (look.colour, width as u8), (22, 12)),
-        2 => dashes::line(area, points, (look.colour, width as u8), (7, 6)),
+        1 => dashed_line(area, points, (look.colour, width as u8), (22, 12)),
+        2 => dashed_line(area, points, (look.colour, width as u8), (7, 6)),
         _ if DB::PIXELS => solid_line(area, points, look.colour, width),
         _ => area.draw(&PathElement::new(points, look.colour.stroke_width(width))),
     }
-}
-
-/// Draws a solid line on a bitmap. Plotters draws a thick line by filling its outline. At a sharp corner with a short
-/// segment the outline crosses itself, which leaves spikes and holes. This function splits the line at such corners and
-/// covers each joint with a dot.
-pub fn solid_line<DB: DrawingBackend>(
-    area: &DrawingArea<DB, Shift>,
-    mut points: Vec<(i32, i32)>,
-    colour: impl Color,
-    width: u32,
-) -> Result<(), Failure<DB>> {
-    points.dedup();
-    let mut begin = 0;
-    for (at, corner) in points.windows(3).enumerate() {
-        if crosses_itself([corner[0], corner[1], corner[2]], width) {
-            let part = points[begin..at + 2].to_vec();
-            area.draw(&PathElement::new(part, colour.stroke_width(width)))?;
-            area.draw(&Circle::new(corner[1], width / 2, colour.filled()))?;
-            begin = at + 1;
-        }
-    }
-    area.draw(&PathElement::new(points.split_off(begin), colour.stroke_width(width)))
-}
-
-/// Whether the outline crosses itself at this corner. It does if its inner edges meet farther from the corner than the
-/// shorter segment is long. Distances below the line's width are ignored, because the defect is then invisible.
-fn crosses_itself([from, corner, to]: [(i32, i32); 3], width: u32) -> bool {
-    let side = |end: (i32, i32)| (f64::from(end.0 - corner.0), f64::from(end.1 - corner.1));
-    let length = |(x, y): (f64, f64)| (x * x + y * y).sqrt();
-    let (a, b) = (side(from), side(to));
-    let width = f64::from(width);
-    // The edges meet at the distance (width / 2) / tan(angle / 2).
-    let meet = width / 2.0 * (length(a) * length(b) + a.0 * b.0 + a.1 * b.1)
-        / (a.0 * b.1 - a.1 * b.0).abs();
-    meet > length(a).min(length(b)).max(width)
 }
 
 /// Draws the thin line that joins the dots of a series.
@@ -437,38 +403,4 @@ fn layers<DB: DrawingBackend>(
         }
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_crowded_line_has_no_holes_and_no_spikes() {
-        // These points come from the chart of customers' waits in chapter 1b, with one customer every two pixels.
-        let heights = [318, 318, 181, 181, 178, 175, 47, 34, 49, 12, 106, 198, 205, 262, 272, 247];
-        let points: Vec<_> = (10..).step_by(2).zip(heights).collect();
-        let mut pixels = vec![255; 60 * 340 * 3];
-        let area = BitMapBackend::with_buffer(&mut pixels, (60, 340)).into_drawing_area();
-        solid_line(&area, points.clone(), BLUE, STROKE).unwrap();
-        drop(area);
-        for (at, pixel) in pixels.chunks(3).enumerate() {
-            let (x, y) = (at as i32 % 60, at as i32 / 60);
-            let off = points.windows(2).map(|ends| distance((x, y), ends[0], ends[1]));
-            let off = off.fold(f64::INFINITY, f64::min);
-            // Skip the two ends of the line, which are cut off square.
-            let inside = off <= 1.0 && (12..=38).contains(&x);
-            assert!(!inside || pixel != [255; 3], "a hole at {x}, {y}");
-            assert!(off < 4.0 || pixel == [255; 3], "a spike at {x}, {y}");
-        }
-    }
-
-    /// The distance from `point` to the line segment between `from` and `to`.
-    fn distance(point: (i32, i32), from: (i32, i32), to: (i32, i32)) -> f64 {
-        let minus = |a: (i32, i32), b: (i32, i32)| (f64::from(a.0 - b.0), f64::from(a.1 - b.1));
-        let (along, there) = (minus(to, from), minus(point, from));
-        let length = along.0 * along.0 + along.1 * along.1;
-        let part = ((along.0 * there.0 + along.1 * there.1) / length).clamp(0.0, 1.0);
-        (there.0 - part * along.0).hypot(there.1 - part * along.1)
-    }
 }

@@ -41,6 +41,7 @@ impl<T: Holds, const N: usize> Holds for [T; N] {
 }
 
 /// A sentence as a part of another one.
+#[doc(hidden)]
 pub fn clause(sentence: &str) -> String {
     let mut letters = sentence.trim_end_matches('.').chars();
     letters.next().into_iter().flat_map(char::to_lowercase).chain(letters).collect()

@@ -1,14 +1,14 @@
 //! What a cell shows, and in which formats.
 
-use crate::chart::plotters::evcxr::SVGWrapper;
-use crate::chart::{Chart, Diagram, HeatMap, Panels, QueueAnimation, Timeline};
-use crate::experiment::Sweep;
-use crate::prelude::{Html, Json, Markdown, Png, Svg};
-use crate::table::Table;
-use crate::tools::columns::Columns;
-use crate::tools::process::Statistics;
-use crate::tools::sim::Estimate;
-use crate::work::{
+use pillars_base::chart::plotters::evcxr::SVGWrapper;
+use pillars_base::chart::{Chart, Diagram, HeatMap, Panels, QueueAnimation, Timeline};
+use pillars_base::experiment::Sweep;
+use pillars_base::prelude::{Html, Json, Markdown, Png, Svg};
+use pillars_base::table::Table;
+use pillars_base::tools::columns::Columns;
+use pillars_base::tools::process::Statistics;
+use pillars_base::tools::sim::Estimate;
+use pillars_base::work::{
     CapacityPlan, ChainError, Estimates, FittedCurve, FittedLog, Flow, MarkovChain, Prediction,
     Projection, StateDistribution, Theory, TheoryError,
 };
@@ -20,24 +20,42 @@ pub use pillars_base::display::*;
 
 /// Shows types as the base shows them. `src/library/base/rich/mod.rs` says why it has a trait of its own.
 macro_rules! as_in_the_base {
-    (@one [$($parameters:tt)*] $shown:ty) => {
-        impl<$($parameters)*> Rich for $shown {
+    ($($shown:ty),* $(,)?) => {
+        $(impl Rich for $shown {
             fn bundle(&self) -> Bundle {
                 pillars_base::display::Rich::bundle(self)
             }
-        }
+        })*
     };
-    ($parameters:tt $($shown:ty),+) => { $(as_in_the_base!(@one $parameters $shown);)+ };
 }
 
-as_in_the_base!([] Chart, Diagram, HeatMap, Panels, Timeline, QueueAnimation, SVGWrapper);
-as_in_the_base!([][Chart], Vec<Chart>, (Chart, Chart), (Chart, Chart, Chart));
-as_in_the_base!([const N: usize] [Chart; N]);
-as_in_the_base!([T: AsRef<str>] Html<T>, Json<T>, Markdown<T>, Svg<T>);
-as_in_the_base!([T: AsRef<[u8]>] Png<T>);
-as_in_the_base!([] Table, Columns, Sweep, Estimate, Vec<Estimate>, Estimates, Statistics);
-as_in_the_base!([] Theory, Result<Theory, TheoryError>);
-as_in_the_base!([] Flow<Estimate>, Flow<f64>, Result<Flow<f64>, TheoryError>);
-as_in_the_base!([] FittedCurve, FittedLog, Prediction, Projection, CapacityPlan);
-as_in_the_base!([S: Clone + Debug + Ord + Hash] MarkovChain<S>);
-as_in_the_base!([S: Clone + Debug + Ord] StateDistribution<S>, Result<StateDistribution<S>, ChainError>);
+as_in_the_base! {
+    Chart, [Chart], Vec<Chart>, (Chart, Chart), (Chart, Chart, Chart),
+    Diagram, HeatMap, Panels, Timeline, QueueAnimation, SVGWrapper,
+    Table, Columns, Sweep, Estimate, Vec<Estimate>, Estimates, Statistics,
+    Theory, Result<Theory, TheoryError>, Flow<Estimate>, Flow<f64>, Result<Flow<f64>, TheoryError>,
+    FittedCurve, FittedLog, Prediction, Projection, CapacityPlan,
+}
+
+/// The same for a type with parameters.
+macro_rules! generic_as_in_the_base {
+    ($([$($parameters:tt)*] $shown:ty;)*) => {
+        $(impl<$($parameters)*> Rich for $shown {
+            fn bundle(&self) -> Bundle {
+                pillars_base::display::Rich::bundle(self)
+            }
+        })*
+    };
+}
+
+generic_as_in_the_base! {
+    [const N: usize] [Chart; N];
+    [T: AsRef<str>] Html<T>;
+    [T: AsRef<str>] Json<T>;
+    [T: AsRef<str>] Markdown<T>;
+    [T: AsRef<str>] Svg<T>;
+    [T: AsRef<[u8]>] Png<T>;
+    [S: Clone + Debug + Ord + Hash] MarkovChain<S>;
+    [S: Clone + Debug + Ord] StateDistribution<S>;
+    [S: Clone + Debug + Ord] Result<StateDistribution<S>, ChainError>;
+}

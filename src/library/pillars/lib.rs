@@ -56,6 +56,9 @@ pub mod real;
 mod rich;
 mod runs;
 #[cfg(unix)]
+#[path = "../base/runtime/scope.rs"]
+pub mod scope;
+#[cfg(unix)]
 pub mod warm;
 
 #[cfg(unix)]
@@ -73,24 +76,14 @@ pub mod cell {
 }
 
 #[cfg(unix)]
-pub mod scope {
-    //! The prelude of a cell: that of the standard library and the names of this library.
-
-    pub use crate::prelude::*;
-    #[cfg(not(target_os = "linux"))]
-    pub use pillars_base::print_macros::{dbg, eprint, eprintln, print, println};
-    pub use std::prelude::rust_2024::*;
-}
-
-#[cfg(unix)]
 use pillars_base::{builds, fault};
 use pillars_charts::text;
 
 #[cfg(unix)]
-#[doc(hidden)]
-pub use pillars_base::it;
-#[cfg(unix)]
 pub use pillars_base::{allocator, harness, runner};
+#[cfg(unix)]
+#[doc(hidden)]
+pub use pillars_base::{it, print_macros};
 pub use pillars_base::{plotters, style, table};
 /// The crate behind [`prelude::json!`]: `use pillars::serde_json::Value;`.
 pub use serde_json;

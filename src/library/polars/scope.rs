@@ -2,5 +2,5 @@
 
 pub use crate::prelude::*;
 #[cfg(not(target_os = "linux"))]
-pub use pillars::scope::{dbg, eprint, eprintln, print, println};
+pub use pillars::print_macros::{dbg, eprint, eprintln, print, println};
 pub use std::prelude::rust_2024::*;

@@ -535,7 +535,7 @@ class Conditions(unittest.TestCase):
         run = self.kernel(PILLARS_HOME=str(self.folder / "home"))
         reply, said = run("1 + 41", timeout=600)
         self.assertEqual(reply["status"], "ok", reply)
-        self.assertRegex(said, r"\d+ crates of the library for cells, built once for all notebooks.*42$")
+        self.assertRegex(said, r"\d+ crates for queues and charts, built once for all notebooks.*42$")
 
     def test_a_toolchain_that_goes_away_or_changes_is_told_and_may_come_back(self):
         run = self.kernel(RUSTC=self.toolchain())

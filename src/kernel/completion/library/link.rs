@@ -58,14 +58,18 @@ fn exports<'a>(
     names
 }
 
-/// The traits that a module re-exports with `as _`.
+/// The traits that a module re-exports with `as _`, also through a glob.
 fn unnamed<'a>(tree: &'a Tree, module: Id, resolver: &mut Resolver<'a>) -> Vec<Name> {
-    let declarations = tree.modules[&module].declared.get(UNNAMED).into_iter().flatten();
-    let traits = declarations.filter_map(|declaration| match declaration {
-        (Access::Public, Meaning::Imported { path, .. }) => resolver.item(module, path),
-        _ => None,
-    });
-    traits.map(|item| Name { name: UNNAMED.to_owned(), item, is_hidden: true }).collect()
+    let mut names = vec![];
+    for from in resolver.with_globs(module) {
+        let declarations = tree.modules[&from].declared.get(UNNAMED).into_iter().flatten();
+        let traits = declarations.filter_map(|declaration| match declaration {
+            (Access::Public, Meaning::Imported { path, .. }) => resolver.item(from, path),
+            _ => None,
+        });
+        names.extend(traits.map(|item| Name { name: UNNAMED.to_owned(), item, is_hidden: true }));
+    }
+    names
 }
 
 /// The item that stands for a path outside the workspace. Such items have numbers from `first` on.

@@ -38,16 +38,22 @@ impl<'a> Resolver<'a> {
 
     /// All names that `module` declares or re-exports with a glob.
     pub fn names(&mut self, module: Id) -> BTreeSet<&'a str> {
-        let (mut names, mut seen, mut waiting) = (BTreeSet::new(), BTreeSet::new(), vec![module]);
+        let tree = self.tree;
+        let declared = self.with_globs(module).into_iter().map(|id| &tree.modules[&id].declared);
+        declared.flat_map(|names| names.keys().map(String::as_str)).collect()
+    }
+
+    /// A module, and those whose names it re-exports with globs.
+    pub fn with_globs(&mut self, module: Id) -> BTreeSet<Id> {
+        let (mut seen, mut waiting) = (BTreeSet::new(), vec![module]);
         while let Some(id) = waiting.pop() {
             let Some(module) = self.tree.modules.get(&id).filter(|_| seen.insert(id)) else {
                 continue;
             };
-            names.extend(module.declared.keys().map(String::as_str));
             let globs = module.globs.iter().filter(|(access, _)| *access >= Access::Hidden);
             waiting.extend(globs.filter_map(|(_, path)| self.item(id, path)));
         }
-        names
+        seen
     }
 
     /// What a name means in a module.

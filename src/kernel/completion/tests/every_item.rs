@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The public modules that are meant only for the engine or for the library's other crates.
-const INTERNAL: &str = "allocator cell checks deadline instances numbering roots print_macros runner scope sorting style warm watchdog";
+const INTERNAL: &str = "allocator builds cell checks deadline fault instances numbering roots print_macros rich runner scope sorting style warm watchdog";
 
 /// A declaration that the scan has found.
 struct Scanned {
@@ -99,7 +99,7 @@ fn is_exported(folder: &Path, module: &str, name: &str) -> bool {
     };
     // Most of the crate for charts is public only so that the library can draw with it.
     if module.starts_with("pillars_charts") {
-        return exports(&read(folder.join("../pillars/chart/mod.rs")), "pillars_charts");
+        return exports(&read(folder.join("../base/chart/mod.rs")), "pillars_charts");
     }
     let modules: Vec<&str> = module.split("::").skip(1).collect();
     let is_passed_on = (0..modules.len()).all(|depth| {
@@ -125,6 +125,7 @@ fn scan() -> Vec<Scanned> {
     let models = pillars_prebuild::MODELS.map(|(name, folder)| (folder, name.replace('-', "_")));
     let models = models.iter().map(|(folder, name)| (*folder, name.as_str()));
     let others = [
+        ("base", "pillars_base"),
         ("charts", "pillars_charts"),
         ("pillars", "pillars"),
         ("models", "pillars_models"),

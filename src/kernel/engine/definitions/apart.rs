@@ -1,7 +1,6 @@
 //! Takes some plain functions out of the crate of a protocol, which starts unoptimised and is slow to compile.
 
-use super::crates::reach;
-use super::scopes::{Scopes, Uses};
+use super::scopes::{Scopes, Uses, reach};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Removes up to two groups of functions from a group of definitions, and returns them. Nothing that stays needs them.

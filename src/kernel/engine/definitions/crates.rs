@@ -8,7 +8,7 @@ use super::Definitions;
 use super::apart::take_apart;
 use super::definition::Definition;
 use super::identity::{captures, promises, written_impls};
-use super::scopes::{Key, Layout, Scopes, Uses};
+use super::scopes::{Key, Layout, Scopes, Uses, reach};
 use super::text::{parse, plain};
 use crate::compiler::{CRATE_PREFIX, HEADER, uses_files_or_env};
 use crate::lines::Lines;
@@ -198,15 +198,6 @@ fn groups(scopes: &Scopes, needs: &[Uses]) -> Vec<Vec<usize>> {
         group
     };
     groups.into_values().map(sorted).collect()
-}
-
-/// All that this group or definition needs, directly or not, and itself.
-pub fn reach<T: Copy + Ord>(from: T, needs: &dyn Fn(T) -> Vec<T>) -> BTreeSet<T> {
-    let (mut open, mut seen) = (vec![from], BTreeSet::from([from]));
-    while let Some(key) = open.pop() {
-        open.extend(needs(key).into_iter().filter(|next| seen.insert(*next)));
-    }
-    seen
 }
 
 /// A builder for the text of a crate or a program.

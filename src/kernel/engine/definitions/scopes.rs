@@ -51,6 +51,15 @@ pub struct Uses {
     pub imports: BTreeSet<usize>,
 }
 
+/// All that this group or definition needs, directly or not, and itself.
+pub fn reach<T: Copy + Ord>(from: T, needs: &dyn Fn(T) -> Vec<T>) -> BTreeSet<T> {
+    let (mut open, mut seen) = (vec![from], BTreeSet::from([from]));
+    while let Some(key) = open.pop() {
+        open.extend(needs(key).into_iter().filter(|next| seen.insert(*next)));
+    }
+    seen
+}
+
 /// The definitions, with lookup tables.
 pub struct Scopes {
     /// All definitions, in the order that they would have in one file.

@@ -9,7 +9,7 @@ mod queues;
 pub mod still;
 
 use crate::display::{Bundle, Rich};
-use pillars_charts::{MOST_PANELS, diagram, draw, pen, placing, scale, series, tips};
+use pillars_charts::{MOST_PANELS, diagram, draw, pen, placing, scale, tips};
 pub(crate) use pillars_charts::{figure, sharing};
 
 #[cfg(unix)]

@@ -54,7 +54,7 @@ pub(super) fn draw_span<DB: Canvas>(
     area.draw(&Rectangle::new([(from, up), (to, down)], fill.filled()))?;
     let frame = vec![(from, up), (to, up), (to, down), (from, down), (from, up)];
     match span.mark {
-        Mark::Pending => crate::dashes::line(area, frame, (colour, 2), (8, 6))?,
+        Mark::Pending => crate::strokes::dashed_line(area, frame, (colour, 2), (8, 6))?,
         Mark::Offending => area.draw(&PathElement::new(frame, colour.stroke_width(5)))?,
         _ => area.draw(&PathElement::new(frame, colour.stroke_width(2)))?,
     }

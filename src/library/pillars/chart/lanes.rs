@@ -84,7 +84,7 @@ pub fn draw_cut<DB: Canvas>(
     let mut past = line.clone();
     past.extend([(frame.left, frame.bottom), (frame.left, frame.top)]);
     area.draw(&Polygon::new(past, PAST.filled()))?;
-    pillars_charts::dashes::line(area, line.clone(), (CUT, 4), (14, 8))?;
+    pillars_charts::strokes::dashed_line(area, line.clone(), (CUT, 4), (14, 8))?;
     let text = style(SMALL).color(&CUT).pos(Pos::new(HPos::Center, VPos::Bottom));
     area.write("cut", &text, (first.0, frame.top - 2))?;
     Ok(line.windows(2).map(|ends| (ends[0], ends[1])).collect())

@@ -2,8 +2,8 @@
 
 use super::elements::Element;
 use crate::chart::figure::{Canvas, Failure};
-use crate::chart::series::solid_line;
 use base64::{Engine, engine::general_purpose::STANDARD};
+use pillars_charts::strokes::solid_line;
 use plotters::coord::Shift;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};

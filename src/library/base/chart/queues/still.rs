@@ -5,7 +5,7 @@ use super::super::draw::{COLOURS, GRID, INK, MARGIN, OUTLINE, TEXT, TITLE};
 use super::super::placing::{Area, Point};
 use super::super::still::{Sheet, Still, WIDTH};
 use super::reel::{Curve, Lane, Reel, seats};
-use pillars_charts::dashes::dashed;
+use pillars_charts::strokes::dashed;
 use pillars_charts::thinning::thinned;
 use pillars_core::number::{grouped, short};
 use pillars_core::recording::{Change, Job, Service};
