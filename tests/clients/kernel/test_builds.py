@@ -130,7 +130,7 @@ class Builds(unittest.TestCase):
 
     def test_a_function_that_is_optimised_at_once_leaves_the_others_quick_after_an_edit(self):
         actor, system = PROBE.rsplit("\n", 1)
-        looping = "fn total(probe: &Probe) -> usize { (0..probe.seen.len()).sum() }"
+        looping = "fn total(probe: &Probe) -> usize { (0..500_000).map(|_| probe.seen.len()).sum() }"
         edited = actor.replace("self.seen.insert(from)", "self.seen.insert(from + 1)")
         self.shown(actor, system, looping, edited, KEEP)
         self.assertEqual(self.logged("definitions at level 3"), 2)
