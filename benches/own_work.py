@@ -23,14 +23,17 @@ fn count(wanted: u64) -> u64 {
     for entry in std::hint::black_box(&LOG) { if *entry == wanted % 9 { found += 1; } }
     found + 1
 }"""
-ACTOR = """data! { struct Counting { total: u64 } }
+ACTOR = """data! { struct Counting { calls: u64, total: u64 } }
 impl Actor for Counting {
     type Object = NoClients;
     type Message = ();
-    fn on_start(&mut self, cx: &mut Context<Self>) { (0..500).for_each(|_| cx.send(0, ())); }
-    fn on_message(&mut self, _: usize, _: (), _: &mut Context<Self>) { self.total += count(self.total); }
+    fn on_start(&mut self, cx: &mut Context<Self>) { cx.set_timer((), 0.1); }
+    fn on_message(&mut self, _: usize, _: (), cx: &mut Context<Self>) {
+        (self.calls, self.total) = (self.calls + 1, self.total + count(self.total));
+        if self.calls < 500 { cx.set_timer((), 0.1); }
+    }
 }"""
-INSIDE = "System::of(1, |_| Counting { total: 0 }).outcome(&Scenario::nodes(1), 0).steps"
+INSIDE = "System::of(1, |_| Counting { calls: 0, total: 0 }).outcome(&Scenario::nodes(1), 0).steps"
 OUTSIDE = "(0..500).fold(0, |total, _| total + count(total))"
 
 STORES = ["raft(3)", "System::of(3, Raft::new)"]

@@ -12,8 +12,8 @@ use std::ops::Range;
 
 const TICK: &str = "::pillars::cell::tick_inline();";
 
-/// The tick of a function that calls itself. The optimiser turns such a function into a loop, and with an inline tick it
-/// would look up the thread's counter in every call, even outside handlers.
+/// The tick of a function that calls itself, and so cannot be inlined. With an inline tick it would look up the thread's
+/// counter in every call, even outside handlers.
 const RECURSIVE_TICK: &str = "::pillars::cell::tick();";
 
 /// The edits for a cell: ticks in its loops, functions and closures, and `pub` before its definitions.

@@ -67,22 +67,13 @@ fn attend() {
     tick_inline();
 }
 
-/// The same as [`tick`], but without a call while handlers are watched. The optimiser looks up the thread's counter once
-/// before a loop, so a tick in a handler costs little more than one outside.
+/// Like [`tick`], but it always counts, and makes no call. The optimiser looks up the thread's counter once before a loop, so
+/// a loop runs the same instructions inside a handler and outside.
 #[doc(hidden)]
-#[inline(always)]
-pub fn tick_inline() {
-    let attention = ATTENTION.load(Ordering::Relaxed);
-    if attention != 0 {
-        count(attention);
-    }
-}
-
-/// Code that is not optimised calls this function instead of repeating it for each tick.
 #[inline]
-fn count(attention: i64) {
+pub fn tick_inline() {
     let left = watchdog::count();
-    if (left | attention) < 0 {
+    if (left | ATTENTION.load(Ordering::Relaxed)) < 0 {
         stop(left >= 0);
     }
 }

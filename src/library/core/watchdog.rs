@@ -1,12 +1,12 @@
 //! Stops a handler that loops for ever.
 //!
-//! The loops and functions of a cell take a *tick* of `interrupt`, which normally only loads a flag. While a [`Watch`] exists,
-//! every tick is counted. So whether a handler is stopped depends neither on the machine nor on optimisation.
+//! The loops and functions of a cell take a *tick* of `interrupt`. While a [`Watch`] exists, every tick is counted. So
+//! whether a handler is stopped depends neither on the machine nor on optimisation.
 
 use std::cell::Cell;
 use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 
-/// Ticks are counted unless this is 0. The sign bit is an interrupt, and the other bits count the watches.
+/// `tick` counts only if this is not 0. The sign bit is an interrupt, and the other bits count the watches.
 pub(super) static ATTENTION: AtomicI64 = AtomicI64::new(0);
 
 /// The ticks that a handler may take.

@@ -9,12 +9,12 @@ mod queues;
 pub mod still;
 
 use crate::display::{Bundle, Rich};
+pub(crate) use pillars_charts::figure;
 use pillars_charts::{MOST_PANELS, diagram, draw, pen, placing, scale, tips};
-pub(crate) use pillars_charts::{figure, sharing};
 
-#[cfg(unix)]
-pub(crate) use pillars_charts::prepare_font;
 pub use pillars_charts::{Chart, Diagram, HeatMap, Mark, Panels, Square, Timeline};
+#[cfg(unix)]
+pub(crate) use pillars_charts::{prepare_font, sharing};
 pub use queues::QueueAnimation;
 
 macro_rules! rich {
