@@ -149,6 +149,8 @@ def chapter(path: Path, bare: float) -> None:
                 assert run(code), name
                 times[name] = sum(compiling)
 
+    if not times:
+        return
     worst, median = max(times, key=times.__getitem__), statistics.median(times.values())
     figures = [f"{median:.2f}", f"{times[worst]:.2f}", f"{times[worst] / bare:.0f}"]
     show(path.stem, [str(len(times)), *figures, f" {worst}"])
