@@ -81,7 +81,7 @@ def insert_after(block: Any, markup: str) -> None:
 
 def switch(app: Any, page: Page, notebook: Any, edit: Any, cell: str, number: int) -> str:
     title, records = app.env.titles[page.name].astext(), saved(app.config.public.version_of(page.source), notebook)
-    text = edits.page(edit, notebook, records, title)
+    text = edits.page(edit, notebook, records, title, f"../{page.name}.html#cell-id={cell}")
     if text is None:
         tell(f"{page.source}: the outputs of its edits are missing or out of date; `pillars accept` saves them")
         return RUN_INSTEAD

@@ -13,8 +13,8 @@ from book import ROOT
 TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(ROOT / "book/templates"), autoescape=True)
 
 
-def page(edit: Any, notebook: Any, records: list[Any], title: str) -> str | None:
-    """The page with both versions of the code and of its outputs, if those are saved."""
+def page(edit: Any, notebook: Any, records: list[Any], title: str, back: str) -> str | None:
+    """The page with both versions of the code and of its outputs, if those are saved. `back` leads to the chapter."""
     record = record_of(edit, records)
     if record is None:
         return None
@@ -27,7 +27,7 @@ def page(edit: Any, notebook: Any, records: list[Any], title: str) -> str | None
     sides = [
         (name, codes[at], "".join(shown(it[at]) for it in pairs)) for at, name in enumerate(["original", "broken"])
     ]
-    return str(TEMPLATES.get_template("edit.html").render(title=title, sides=sides))
+    return str(TEMPLATES.get_template("edit.html").render(title=title, sides=sides, back=back))
 
 
 def excerpts(before: list[str], after: list[str]) -> list[list[tuple[str, str]]]:

@@ -1,6 +1,7 @@
 """A Sphinx extension that puts the slides of each notebook beside its page."""
 
 import html
+import logging
 import re
 from typing import Any
 
@@ -19,7 +20,10 @@ def setup(app: Any) -> dict[str, bool]:
 def write(app: Any, error: Exception | None) -> None:
     if error or not app.config.book.has_slides:
         return
-    exporter = Slides()
+    # The usual log would begin each remark with the names of its level and of a library.
+    log = logging.getLogger(__name__)
+    log.handlers, log.propagate = [logging.StreamHandler()], False
+    exporter = Slides(log=log)
     for page in app.config.book.notebooks:
         resources = {"course": None if page.label else app.config.book.course, "public": app.config.public.sources}
         slides, _ = exporter.from_filename(str(page.source), resources)

@@ -21,7 +21,7 @@ from .notebook import outline, render
 from .report import Report, printable
 from .sets import SETS
 from .sheet import Sheet
-from .trial import checked
+from .trial import instances
 from .upload import Points, Requests, take_list, write_upload
 
 # The Formgrader puts names into its pages as they are.
@@ -85,8 +85,8 @@ def assign(folder: Path, names: list[str]) -> None:
     seed, students = course.seed(), course.students()
     for name in chosen(names, list(SETS)):
         # Nothing is stored until the set has worked for every student who is to get it.
-        new = (who for student, who in students.items() if not course.instance(student, name).exists())
-        tasks = {who.key: checked(SETS[name], seed, who.key) for who in new}
+        new = (who.key for student, who in students.items() if not course.instance(student, name).exists())
+        tasks = instances(SETS[name], seed, new)
         register(course, grader, name)
         for student, who in students.items():
             if not course.instance(student, name).exists():

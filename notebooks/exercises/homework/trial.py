@@ -1,11 +1,19 @@
 """Tries a set before it is assigned, by marking the reference solution of each student's instance."""
 
+from collections.abc import Iterable
+from tempfile import TemporaryDirectory
+
 import jinja2
+from nbclient import NotebookClient
 from nbformat import NotebookNode
+from nbformat.v4 import new_code_cell
+from pillars_isolation.kernels import PrivateKernel
 
 from . import Refusal
-from .notebook import name_of, render, role_of, variables_of
-from .task import Answers, Output, Task
+from .execution import output_of
+from .notebook import name_of, notebook_of, render, role_of, variables_of
+from .sets.paxos import Paxos
+from .task import Answers, Kernel, Output, Task
 
 
 class NeedsKernel(Exception):
@@ -16,7 +24,24 @@ def no_kernel(_: list[str]) -> list[Output]:
     raise NeedsKernel
 
 
-def checked(kind: type[Task], seed: str, student: str) -> Task:
+def own_kernel(sources: list[str]) -> list[Output]:
+    """The code is the lecturer's, so it needs no walls."""
+    notebook = notebook_of(map(new_code_cell, sources))
+    with TemporaryDirectory() as folder:
+        NotebookClient(notebook, kernel_manager_class=PrivateKernel, allow_errors=True).execute(cwd=folder)
+    return [output_of(cell) for cell in notebook.cells]
+
+
+def instances(kind: type[Task], seed: str, students: Iterable[str]) -> dict[str, Task]:
+    """Marking in a kernel is too slow for a whole class, so it is tried for the first student only. Our own set
+    has that test already, and can thus be assigned before the kernel is ready."""
+    return {
+        student: checked(kind, seed, student, own_kernel if at == 0 and kind is not Paxos else no_kernel)
+        for at, student in enumerate(students)
+    }
+
+
+def checked(kind: type[Task], seed: str, student: str, kernel: Kernel = no_kernel) -> Task:
     """A student's instance of a set. Raises `Refusal` unless its reference solution earns exactly the stated points."""
     task = kind.of(seed, student)
     solution = task.solution()
@@ -30,7 +55,7 @@ def checked(kind: type[Task], seed: str, student: str) -> Task:
         if not hasattr(task, f"mark_{part}"):
             raise Refusal(f"{task.name}: nothing marks the answer `{part}`: add the method `mark_{part}` to its class")
     try:
-        task.examine(answers, no_kernel)
+        task.examine(answers, kernel)
     except NeedsKernel:
         return task
 

@@ -132,8 +132,8 @@ Editing while this command runs:
 ///
 /// Each change is shown as `pillars check` would show it. This command also updates the numbers in the text that
 /// are tied to the run, saves the outputs of proposed edits, and names the slides that no longer agree with the
-/// notebook. A notebook in which a cell fails is left unchanged, and so is a cell in which only the player of an
-/// animation or a slider has changed.
+/// notebook. A notebook is left unchanged if a cell, a solution or the students' version fails, and so is a cell in
+/// which only the player of an animation or a slider has changed.
 #[derive(Args)]
 #[command(after_long_help = DETAILS)]
 pub struct Accept {
@@ -157,56 +157,89 @@ impl Accept {
             }
         }
         let again = kept.values().map(Document::again).collect();
+        let saving = Rc::new(RefCell::new(Saving {
+            kept,
+            renew_players: self.renew_players,
+            waiting: vec![],
+            accepted: vec![],
+        }));
 
-        let accepted = Rc::new(RefCell::new(vec![]));
-        let saved = accepted.clone();
-        let renew_players = self.renew_players;
-        let finish = move |mut now: Document, outcome, _| {
-            let kept = &kept[&now.path];
-            let name = kept.path.display();
-            if outcome != Outcome::Fine {
-                if typed::solutions(now.cells())
-                    .iter()
-                    .any(|it| outcome == Outcome::Failed(Some(it.0)))
-                {
-                    told!("{name}: {STARTER}");
-                }
-                told!("{name}: not changed, because not all cells ran");
-                return Ok(outcome);
-            }
-            if kept.path.exists() {
-                tell_changes(kept, &now, renew_players);
-            }
-            keep_unchanged(kept.cells(), now.cells_mut(), renew_players);
-            let has_numbers = ties::update(&mut now);
-            pair::renew_record(kept, &mut now);
-            if Document::open(&now.path).and_then(|it| it.bytes()).ok() == Some(now.bytes()?) {
-                told!("{name}: unchanged");
-            } else if !now.save(&now.path)? {
-                return Ok(Outcome::Failed(None));
-            } else {
-                told!("{name}: saved");
-            }
-            saved.borrow_mut().push(now);
-            Ok(if has_numbers { outcome } else { Outcome::Failed(None) })
-        };
+        let own = saving.clone();
+        let finish = move |now, outcome, _| own.borrow_mut().finish(now, outcome);
         let status = execute(again, self.manner, Share::default(), Rc::new(finish))?;
         if status == ExitCode::from(INTERRUPTED) {
             return Ok(status);
         }
 
-        let mut accepted = accepted.take();
+        let mut saving = saving.borrow_mut();
+        let mut is_fine = status == ExitCode::SUCCESS;
+        for now in std::mem::take(&mut saving.waiting) {
+            if versions::check(&now, self.manner)?.is_empty() {
+                is_fine &= saving.save(now)? == Outcome::Fine;
+            } else {
+                told!("{}: not changed, because not all of its versions pass", now.path.display());
+                is_fine = false;
+            }
+        }
+
+        let Saving { accepted, renew_players, .. } = &mut *saving;
         accepted.sort_by(|one, other| one.path.cmp(&other.path));
-        let of_edits = broken::follow(&accepted, self.manner, Purpose::Save { renew_players })?;
+        let purpose = Purpose::Save { renew_players: *renew_players };
+        let of_edits = broken::follow(accepted, self.manner, purpose)?;
         if of_edits == ExitCode::from(INTERRUPTED) {
             return Ok(of_edits);
         }
-        let mut is_fine = [status, of_edits] == [ExitCode::SUCCESS; 2];
-        for notebook in &accepted {
-            is_fine &= versions::check(notebook, self.manner)?.is_empty();
-            slides::check(notebook);
+        accepted.iter().for_each(|notebook| _ = slides::check(notebook));
+        Ok(if is_fine { of_edits } else { ExitCode::FAILURE })
+    }
+}
+
+/// The notebooks on their way from a run to their files.
+struct Saving {
+    /// Each notebook as it was before the run.
+    kept: BTreeMap<PathBuf, Document>,
+    renew_players: bool,
+    /// These have run, but their solutions and the students' versions have not.
+    waiting: Vec<Document>,
+    accepted: Vec<Document>,
+}
+
+impl Saving {
+    fn finish(&mut self, now: Document, outcome: Outcome) -> Result<Outcome> {
+        if outcome != Outcome::Fine {
+            let name = now.path.display();
+            let exercises = typed::solutions(now.cells());
+            if exercises.iter().any(|(at, _)| outcome == Outcome::Failed(Some(*at))) {
+                told!("{name}: {STARTER}");
+            }
+            told!("{name}: not changed, because not all cells ran");
+        } else if versions::may_exist(now.cells()) {
+            self.waiting.push(now);
+        } else {
+            return self.save(now);
         }
-        Ok(if is_fine { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+        Ok(outcome)
+    }
+
+    fn save(&mut self, mut now: Document) -> Result<Outcome> {
+        let kept = &self.kept[&now.path];
+        if kept.path.exists() {
+            tell_changes(kept, &now, self.renew_players);
+        }
+        keep_unchanged(kept.cells(), now.cells_mut(), self.renew_players);
+        let has_numbers = ties::update(&mut now);
+        pair::renew_record(kept, &mut now);
+
+        let name = kept.path.display();
+        if Document::open(&now.path).and_then(|it| it.bytes()).ok() == Some(now.bytes()?) {
+            told!("{name}: unchanged");
+        } else if now.save(&now.path)? {
+            told!("{name}: saved");
+        } else {
+            return Ok(Outcome::Failed(None));
+        }
+        self.accepted.push(now);
+        Ok(if has_numbers { Outcome::Fine } else { Outcome::Failed(None) })
     }
 }
 

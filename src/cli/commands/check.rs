@@ -129,10 +129,11 @@ pub struct Check {
 impl Check {
     pub fn run(self) -> Result<ExitCode> {
         let paths = Vec::from_iter(self.paths.iter().map(|path| pair::notebook_of(path)));
-        let kept = documents(&paths)?;
-        kept.values()
-            .filter(|it| !jupytext::is_text(&it.path))
-            .try_for_each(pair::refuse_outdated)?;
+        let mut kept = documents(&paths)?;
+        for notebook in kept.values_mut().filter(|it| !jupytext::is_text(&it.path)) {
+            pair::refuse_outdated(notebook)?;
+            pair::add_lines(notebook)?;
+        }
         let again: Vec<_> = kept.values().map(Document::again).collect();
         if let Some(count) = self.seeds {
             return seeds::check(&again, count, self.manner);

@@ -362,6 +362,7 @@ mod tests {
             (refused("see x.long-type-1.txt"), refused("see x.long-type-2.txt"), ""),
             (drawn("<g><a/><b/></g>"), drawn("<g><a/><b/></g>"), ""),
             (drawn("<g><a/><b/></g>"), drawn("<g><a/><c/></g>"), "-<b/>\n+<c/>"),
+            (drawn("<g><circle r=\"1\"/></g>"), drawn("<g><circle r=\"2\"/></g>"), "not its words"),
             (png(100, 0), png(100 + SHADE, 0), ""),
             (png(100, 0), png(101 + SHADE, 0), "2500 of 2500 pixels"),
             (png(0, 0), png(0, 2), ""),

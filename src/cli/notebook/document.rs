@@ -18,6 +18,9 @@ use crate::files::{hint, unused_name, write_whole};
 /// The field of a notebook's metadata that names its [`Environment`].
 pub const ENVIRONMENT: &str = "pillars";
 
+/// The field of a cell that says at which line of a text it begins. It is only for messages, and is never saved.
+pub const LINE: &str = "line";
+
 /// A notebook of format 4.
 #[derive(Debug)]
 pub struct Document {
@@ -126,6 +129,8 @@ impl Document {
     /// The bytes that Python's `nbformat.write` would write.
     pub fn bytes(&self) -> Result<Vec<u8>> {
         let mut root = self.root.clone();
+        let cells = root["cells"].as_array_mut().into_iter().flatten();
+        cells.filter_map(Value::as_object_mut).for_each(|cell| _ = cell.remove(LINE));
         split_lines(&mut root);
         Ok(non_finite::restored(python::json_text(root)?).into_bytes())
     }
@@ -153,11 +158,13 @@ impl Document {
     }
 }
 
-/// What a cell is called in messages: its number from 1 and its id.
+/// What a cell is called in messages: its number from 1, its id, and its place in a text.
 pub fn cell_name(index: usize, cell: &Value) -> String {
-    match cell["id"].as_str() {
-        Some(id) => format!("cell {} (id {id})", index + 1),
-        None => format!("cell {}", index + 1),
+    let number = index + 1;
+    match (cell["id"].as_str(), cell[LINE].as_u64()) {
+        (Some(id), Some(line)) => format!("cell {number} (id {id}, from line {line} of the text)"),
+        (Some(id), None) => format!("cell {number} (id {id})"),
+        (None, _) => format!("cell {number}"),
     }
 }
 

@@ -6,7 +6,7 @@ use anyhow::{Result, anyhow, bail};
 use pillars_parse::{tokens, utf8};
 use serde_json::{Value, json};
 
-use crate::notebook::document::Document;
+use crate::notebook::document::{Document, LINE};
 use crate::notebook::typed;
 
 pub const ENDINGS: [&str; 7] = ["md", "markdown", "myst", "mystnb", "qmd", "Rmd", "rs"];
@@ -44,7 +44,10 @@ pub fn parse(path: &Path, text: &str) -> Result<Document> {
     let text = text.replace("\r\n", "\n");
     let is_rust = path.extension().is_some_and(|end| end == "rs");
     let (head, body) = header(&text, if is_rust { "// ---" } else { "---" });
-    let cells = if is_rust { percent(body) } else { markdown(&with_title(head, body)) };
+    let body = if is_rust { body.to_owned() } else { with_title(head, body) };
+    // Blank lines stand in for the header, so that the others keep their numbers.
+    let body = "\n".repeat(text.lines().count().saturating_sub(body.lines().count())) + &body;
+    let cells = if is_rust { percent(&body) } else { markdown(&body) };
     let metadata = metadata(head);
     let root = json!({"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 4});
     let document = Document::parse(path, &root.to_string())?;
@@ -85,18 +88,32 @@ fn metadata(head: &str) -> Value {
     if kernel["name"].is_null() { json!({}) } else { json!({"kernelspec": kernel}) }
 }
 
-/// Adds a cell, unless it is text without any words. `options` are the cell's metadata, in any of jupytext's notations.
-fn add(cells: &mut Vec<Value>, kind: &str, options: &str, lines: &[&str]) {
-    let source = lines.join("\n");
-    let mut cell = json!({"cell_type": kind, "metadata": {}, "source": source.trim_matches('\n')});
-    if let Some(tags) = tags(options) {
-        cell["metadata"]["tags"] = json!(tags);
-    }
-    if kind == "code" {
-        (cell["outputs"], cell["execution_count"]) = (json!([]), Value::Null);
-    }
-    if kind == "code" || !source.trim().is_empty() {
-        cells.push(cell);
+/// The cells that have been found in a text so far.
+struct Cells<'a> {
+    text: &'a str,
+    found: Vec<Value>,
+}
+
+impl Cells<'_> {
+    /// Adds a cell, unless it is text without any words. `options` are its metadata, in any of jupytext's notations.
+    fn add(&mut self, kind: &str, options: &str, lines: &[&str]) {
+        let source = lines.join("\n");
+        let mut cell =
+            json!({"cell_type": kind, "metadata": {}, "source": source.trim_matches('\n')});
+        if let Some(tags) = tags(options) {
+            cell["metadata"]["tags"] = json!(tags);
+        }
+        if kind == "code" {
+            (cell["outputs"], cell["execution_count"]) = (json!([]), Value::Null);
+        }
+
+        let mut written = lines.iter().filter(|line| !line.is_empty());
+        if let Some(first) = written.find_map(|line| self.text.substr_range(line)) {
+            cell[LINE] = json!(self.text[..first.start].matches('\n').count() + 1);
+        }
+        if kind == "code" || !source.trim().is_empty() {
+            self.found.push(cell);
+        }
     }
 }
 
@@ -128,7 +145,7 @@ fn percent(text: &str) -> Vec<Value> {
             None => parts.last_mut().into_iter().for_each(|(_, lines)| lines.push(line)),
         }
     }
-    let mut cells = vec![];
+    let mut cells = Cells { text, found: vec![] };
     // Without a mark it is a plain Rust file.
     let is_notebook = parts.len() > 1;
     for (at, (options, mut lines)) in parts.into_iter().enumerate().filter(|_| is_notebook) {
@@ -149,16 +166,17 @@ fn percent(text: &str) -> Vec<Value> {
             }
         }
         if at > 0 || lines.iter().any(|line| !line.trim().is_empty()) {
-            add(&mut cells, kind, options, &lines);
+            cells.add(kind, options, &lines);
         }
     }
-    cells
+    cells.found
 }
 
 fn markdown(text: &str) -> Vec<Value> {
     // In MyST, a block of Rust is only an illustration.
     let is_myst = text.lines().any(|line| line.starts_with("```") && line.contains("`{code-cell}"));
-    let (mut cells, mut prose, mut lines) = (vec![], vec![], text.lines());
+    let mut cells = Cells { text, found: vec![] };
+    let (mut prose, mut lines) = (vec![], text.lines());
     while let Some(line) = lines.next() {
         let info = line.trim_start_matches(['`', '~']);
         let fence = &line[..line.len() - info.len()];
@@ -172,26 +190,26 @@ fn markdown(text: &str) -> Vec<Value> {
             let (language, options) = info.trim().split_once(' ').unwrap_or((info.trim(), ""));
             let is_rust = ["rust", "Rust", "{rust}", "{rust"].contains(&language);
             if language == "{code-cell}" {
-                add(&mut cells, "markdown", "", &std::mem::take(&mut prose));
+                cells.add("markdown", "", &std::mem::take(&mut prose));
                 let (options, code) = block.split_at(options_of_myst(&block));
                 let named =
                     Vec::from_iter(options.iter().copied().filter_map(typed::options::of_myst));
                 let lines = named.iter().map(String::as_str).chain(code.iter().copied());
-                add(&mut cells, "code", &options.join("\n"), &Vec::from_iter(lines));
+                cells.add("code", &options.join("\n"), &Vec::from_iter(lines));
             } else if is_rust && !is_myst && fence.starts_with('`') && is_active(options) {
-                add(&mut cells, "markdown", "", &std::mem::take(&mut prose));
-                add(&mut cells, "code", options, &block);
+                cells.add("markdown", "", &std::mem::take(&mut prose));
+                cells.add("code", options, &block);
             } else {
                 prose.extend([line].into_iter().chain(block).chain([fence]));
             }
         } else if is_myst && line.starts_with("+++") {
-            add(&mut cells, "markdown", "", &std::mem::take(&mut prose));
+            cells.add("markdown", "", &std::mem::take(&mut prose));
         } else {
             prose.push(line);
         }
     }
-    add(&mut cells, "markdown", "", &prose);
-    cells
+    cells.add("markdown", "", &prose);
+    cells.found
 }
 
 /// The number of lines with options at the start of a MyST cell: YAML between two `---`, or lines such as `:tags: [a]`.

@@ -10,7 +10,7 @@ use anyhow::{Result, bail, ensure};
 use serde_json::{Value, json};
 
 use crate::files::hash;
-use crate::notebook::document::Document;
+use crate::notebook::document::{Document, LINE};
 use crate::notebook::{jupytext, ties, typed};
 
 /// The key in the notebook's metadata. `public_file.py` withholds the text by it.
@@ -83,10 +83,23 @@ pub fn to_accept(path: &Path) -> Result<Document> {
         return first_notebook(&jupytext::read(path)?);
     }
     let saved = Document::open(&notebook)?;
-    match newer_text(&saved)? {
-        Some(text) => remade(&saved, &text),
-        None => typed::converted(&saved, &[]),
+    if let Some(text) = newer_text(&saved)? {
+        return remade(&saved, &text);
     }
+    let mut notebook = typed::converted(&saved, &[])?;
+    add_lines(&mut notebook)?;
+    Ok(notebook)
+}
+
+/// Lets messages name the lines of the text, if the notebook agrees with one.
+pub fn add_lines(notebook: &mut Document) -> Result<()> {
+    if let Some(text) = text_of(notebook).filter(|_| is_unedited(notebook)) {
+        let typed = typed::converted(&jupytext::read(&text)?, notebook.cells())?;
+        for (cell, typed) in notebook.cells_mut().iter_mut().zip(typed.cells()) {
+            cell[LINE] = typed[LINE].clone();
+        }
+    }
+    Ok(())
 }
 
 fn first_notebook(text: &Document) -> Result<Document> {

@@ -17,7 +17,7 @@ use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 
 pub use self::exercises::solutions;
-use crate::notebook::document::{Document, WITH_IDS, has_tag};
+use crate::notebook::document::{Document, LINE, WITH_IDS, has_tag};
 
 /// The notebook with everything converted. Cells without a label take their ids from the `earlier` cells that they resemble.
 pub fn converted(notebook: &Document, earlier: &[Value]) -> Result<Document> {
@@ -46,7 +46,7 @@ fn convert(typed: &[Value], earlier: &[Value], is_text: bool) -> Result<Vec<Valu
     let mut cells = vec![];
     for cell in typed {
         match is_code(cell) {
-            true => cells.push(options::applied(cell, is_text)?),
+            true => cells.push(options::applied(cell, is_text).with_context(|| place(cell))?),
             false if is_text || blocks::has_invitation(cell) => cells.extend(blocks::split(cell)),
             false => cells.push(cell.clone()),
         }
@@ -71,6 +71,14 @@ fn source(cell: &Value) -> &str {
 
 fn id(cell: &Value) -> &str {
     cell["id"].as_str().unwrap_or_default()
+}
+
+/// Where the lecturer finds a cell that has a mistake.
+fn place(cell: &Value) -> String {
+    match cell[LINE].as_u64() {
+        Some(line) => format!("line {line}"),
+        None => format!("the cell `{}`", id(cell)),
+    }
 }
 
 fn is_code(cell: &Value) -> bool {

@@ -14,6 +14,11 @@ use crate::notebook::{broken, lectures, typed};
 const SOLVED: &str = "✓ ";
 const NOT_YET: &str = "○ ";
 
+/// Whether [`check`] may find anything to run.
+pub fn may_exist(cells: &[Value]) -> bool {
+    !typed::solutions(cells).is_empty() || cells.iter().any(may_be_private)
+}
+
 /// Tells what is wrong with the other versions of a notebook that has run, and returns these sentences.
 pub fn check(ran: &Document, manner: Manner) -> Result<Vec<String>> {
     let mut failures = vec![];
@@ -61,16 +66,16 @@ fn unsolved(cells: &[Value], at: usize) -> Option<String> {
     Some(format!("{}: the solution does not solve the exercise: {why}", cell_name(at, &cells[at])))
 }
 
+/// A notebook without any of these words needs no Python.
+fn may_be_private(cell: &Value) -> bool {
+    let tags = cell["metadata"]["tags"].to_string().to_lowercase();
+    let text = cell["source"].as_str().unwrap_or_default().to_lowercase();
+    let has_tag = ["priv", "solution", "remove", "new-version"].iter().any(|it| tags.contains(it));
+    cell["cell_type"] == "code" && has_tag || text.contains("private note")
+}
+
 /// Returns whether students lack any code. The code that publishes a notebook decides what is private.
 fn remove_private_code(cells: &mut [Value]) -> Result<bool> {
-    // A notebook without any of these words needs no Python.
-    let may_be_private = |cell: &Value| {
-        let tags = cell["metadata"]["tags"].to_string().to_lowercase();
-        let text = cell["source"].as_str().unwrap_or_default().to_lowercase();
-        let has_tag =
-            ["priv", "solution", "remove", "new-version"].iter().any(|it| tags.contains(it));
-        cell["cell_type"] == "code" && has_tag || text.contains("private note")
-    };
     if !cells.iter().any(may_be_private) {
         return Ok(false);
     }

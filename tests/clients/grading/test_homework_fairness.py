@@ -18,11 +18,13 @@ from test_homework_lists import CANVAS
 from test_homework_round import WALLS
 
 # isort: split
+from homework import Refusal
 from homework.course import Course
 from homework.notebook import TEXTS, render
 from homework.sets.mistakes import P_DECIDES, schedule
 from homework.sets.paxos import Paxos
 from homework.task import Answers, Output, Unreadable, Wrong
+from homework.trial import instances
 
 pytestmark = pytest.mark.grading
 
@@ -191,3 +193,11 @@ def test_three_commands_lead_from_a_platforms_files_to_its_grades(tmp_path, kern
     cap = nbformat.reads(with_slips(course)["royzoe_31_2_b.ipynb"].decode(), 4)
     outputs = kernel([it.source for it in cap.cells if it.cell_type == "code"])
     assert not any(it.error for it in outputs) and "".join(it.text for it in outputs).count("is read as") == 6
+
+
+def test_an_own_set_is_tried_in_a_kernel_if_its_marking_needs_one() -> None:
+    assert list(instances(type("Own", (Paxos,), {}), "seed", ["ada", "bob"])) == ["ada", "bob"]
+
+    unrepaired = {"solution": lambda task: Answers(Paxos.solution(task), code="")}
+    with pytest.raises(Refusal, match="earns 0 of the 4 points of `repair`"):
+        instances(type("Own", (Paxos,), unrepaired), "seed", ["ada"])

@@ -54,7 +54,8 @@ def formgrader(course: Path) -> Iterator[str]:
             yield f"http://127.0.0.1:{found[1]}/formgrader/{{}}{found[2]}"
         finally:
             server.terminate()
-            server.communicate()
+            _, log = server.communicate()
+    assert "contact your instructor" not in log
 
 
 def check_kernel(address: str) -> None:
@@ -75,6 +76,7 @@ def check_guide(course: Path, student: str) -> None:
         page = urlopen(address.format(f"submissions/{submission}/")).read().decode()
         button = Request(address.format(f"api/assignment/{NAME}/generate_feedback"), method="POST")
         assert json.load(urlopen(button))["success"]
+        assert json.load(urlopen(address.format("api/assignments")))
         check_kernel(address)
 
     guide = cell(nbformat.read(course / f"solutions/{student}/{NAME}/{NAME}.ipynb", 4), "defend").source

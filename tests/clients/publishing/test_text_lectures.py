@@ -3,10 +3,13 @@
 import nbformat
 import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
+from programs import ROOT
 from test_ties import pillars
 
 # isort: split
 from pillars_kernel.lectures.authoring import write_text
+from pillars_kernel.lectures.deck import Deck
+from pillars_kernel.lectures.handout import Handout
 from pillars_kernel.lectures.pages import with_choices
 from pillars_kernel.lectures.portable import DOLLAR, plain_prices, with_footnotes
 
@@ -71,9 +74,10 @@ def test_the_notebook_follows_its_text_and_no_edit_is_overwritten(text):
     notebook = text.with_suffix(".ipynb")
     says(1, "has no outputs yet", "slides", text)
     says(0, "ring.ipynb: saved", "accept", text)
-    says(0, "ring.ipynb: unchanged", "check", text)
+    assert "from line 14 of the text" in says(0, "ring.ipynb: unchanged", "check", text)
     says(0, "ring.ipynb: unchanged", "accept", text.parent)
     before = nbformat.read(notebook, 4).cells
+    assert not any("line" in cell for cell in before)
     assert all(it in "".join(cell.source for cell in before) for it in (">21</span>", DOLLAR, "<sup>1</sup> From"))
 
     replace(text, "**Predict.** How many", "```rust\nlet _more = 1;\n```\n\n**Predict.** So how many")
@@ -100,7 +104,11 @@ def test_a_notebook_of_the_same_name_is_not_replaced(text):
     ("old", "new", "words"),
     [
         ("let mine = 21;", "let mine = 22;", "the solution does not solve the exercise: Count the messages."),
-        ("let mine = 21;", "let mine = missing;", "with the solutions, the run fails at cell 7"),
+        (
+            "let mine = 21;",
+            "let mine = missing;",
+            "with the solutions, the run fails at cell 7 (id let-mine, from line 27 ",
+        ),
         ("let mine = 0;", "let mine = 3 * 7;", "the starter already solves the exercise"),
         ("//| label: key", "//| tags: [private]", "the students' version fails at cell 4"),
         ("//| label: key", "//| echo: false", "cannot find value `key`"),
@@ -109,6 +117,7 @@ def test_a_notebook_of_the_same_name_is_not_replaced(text):
 def test_each_version_is_checked(text, old, new, words):
     replace(text, old, new)
     says(1, words, "accept", text)
+    says(1, "has no outputs yet", "book", text)
     says(1, words, "check", text, "--junit", text.with_suffix(".xml"))
     assert "other versions" in text.with_suffix(".xml").read_text()
 
@@ -134,6 +143,23 @@ def test_the_notation_works_in_a_notebooks_cells(tmp_path):
     assert [it.id for it in notebook.cells] == ["question", "key", "count", "worked-count"]
     assert "<li>Many</li><li>Few</li>" in with_choices(notebook.cells[0]).source
     assert "quote: **Predict.**\nchoices: yes" in write_text(file, notebook).read_text()
+
+
+def short_lecture():
+    return nbformat.read(ROOT / "notebooks/short/queues.ipynb", 4)
+
+
+def test_the_first_deck_has_the_live_view_and_repeats_no_title():
+    slides = {it.title: it for it in Deck(short_lecture().cells, "queues").slides}
+    assert "An exercise" in slides and "**The answer" not in str(slides["A model of the server: The answer"].cells)
+    assert any("<pillars-live-" in str(it.cells) and "**Figure 2.**" in str(it.cells) for it in slides.values())
+
+
+@pytest.mark.parametrize(("solutions", "tells"), [("end", True), ("omit", False)])
+def test_a_handout_without_solutions_does_not_answer_a_prediction(solutions, tells):
+    printed = str(Handout(solutions=solutions).preprocess(short_lecture(), {})[0].cells)
+    assert [it in printed for it in ("wait at 90 a second", "The traffic has grown by only")] == [tells] * 2
+    assert "<pillars-live-" in printed
 
 
 @pytest.mark.parametrize(

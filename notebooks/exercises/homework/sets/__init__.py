@@ -14,8 +14,8 @@ answer. `hw-queues.md` is the notebook, written as a Jinja template in which the
 
 `{% include "rules.md" %}` adds the rules and defines `TODO`; before it, `{% set has_figures = false %}` leaves out what
 concerns numbers. `let gaps: {{ task.gaps | array }};` writes a list as an array of `f64`, and `array("usize")` as one of
-whole numbers. `assign` refuses a set whose reference solution does not earn the stated points, unless marking that
-set needs a kernel (see `Task.examine`).
+whole numbers. `assign` refuses a set whose reference solution does not earn the stated points. If the marking
+needs a kernel (see `Task.examine`), it tries only the first student's instance.
 
 Change cells and points only before you assign the set. If you change the marking later, the next `grade` runs all
 submissions again.

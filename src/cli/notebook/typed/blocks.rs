@@ -6,6 +6,7 @@ use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag};
 use serde_json::Value;
 
 use super::{part_of, source};
+use crate::notebook::document::LINE;
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum Block {
@@ -118,6 +119,9 @@ pub fn split(cell: &Value) -> Vec<Value> {
     parts[0]["source"] = text[..borders[1]].trim_end().into();
     for &[start, end] in borders[1..].array_windows() {
         let mut part = part_of(cell, text[start..end].trim_end());
+        if let Some(first) = cell[LINE].as_u64() {
+            part[LINE] = (first + text[..start].matches('\n').count() as u64).into();
+        }
         // Only a notebook's cells have ids. In a text, a new section ends a private note.
         if cell["id"].is_null() && begins_section(&part) {
             part["metadata"].as_object_mut().map(|it| it.remove("pillars"));

@@ -4,7 +4,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::{Value, json};
 
 use super::blocks::{Block, below, has_invitation};
-use super::{figures, id, is_code, source};
+use super::{figures, id, is_code, place, source};
 use crate::notebook::document::has_tag;
 
 pub fn read(cells: &mut [Value]) -> Result<()> {
@@ -15,8 +15,7 @@ pub fn read(cells: &mut [Value]) -> Result<()> {
         let mut edits = vec![];
         for (block, _) in below(&Block::BreakIt, source(&cells[at])) {
             let Block::Diff(diff) = block else { continue };
-            let place = || format!("the diff in the cell `{}`", id(&cells[at]));
-            edits.push(edit(&diff, cells, at).with_context(place)?);
+            edits.push(edit(&diff, cells, at).with_context(|| place(&cells[at]))?);
         }
         cells[at]["metadata"]["pillars"]["edits"] = json!(edits);
     }
@@ -26,12 +25,15 @@ pub fn read(cells: &mut [Value]) -> Result<()> {
 /// The edit changes the nearest cell above that has its old lines.
 fn edit(diff: &str, cells: &[Value], at: usize) -> Result<Value> {
     let (old, new) = (side(diff, '+'), side(diff, '-'));
-    ensure!(old != new, "it changes nothing; begin the old lines with - and the new ones with +");
-    ensure!(!old.is_empty(), "it only adds lines; put an unchanged line before them");
+    ensure!(
+        old != new,
+        "the diff changes nothing; begin the old lines with - and the new ones with +"
+    );
+    ensure!(!old.is_empty(), "the diff only adds lines; put an unchanged line before them");
 
     let has_old = |cell: &Value| is_code(cell) && source(cell).contains(&old);
     let Some(changed) = cells[..at].iter().rposition(has_old) else {
-        bail!("no code above it has {old:?}; copy the old lines exactly");
+        bail!("no code above the diff has {old:?}; copy the old lines exactly");
     };
     let (name, count) = (id(&cells[changed]), source(&cells[changed]).matches(&old).count());
     ensure!(count == 1, "the cell `{name}` has {old:?} {count} times; add an unchanged line");

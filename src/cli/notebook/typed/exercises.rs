@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 use serde_json::{Value, json};
 
-use super::{add_tag, id, is_code, part_of, put_below, source};
+use super::{add_tag, id, is_code, part_of, place, put_below, source};
 use crate::notebook::document::has_tag;
 
 /// The tag of an exercise whose solution students may read.
@@ -51,8 +51,7 @@ pub fn separate(cells: &mut Vec<Value>) -> Result<()> {
             add_tag(cell, "exercise");
         }
         let name = id(cell).to_owned();
-        let (starter, solved) =
-            versions(source(cell)).with_context(|| format!("the exercise `{name}`"))?;
+        let (starter, solved) = versions(source(cell)).with_context(|| place(cell))?;
         if !is_typed(cell) {
             continue;
         }
@@ -87,7 +86,11 @@ fn versions(code: &str) -> Result<(String, String)> {
     for line in code.lines() {
         let (begins, ends) = (is_marker(line, "BEGIN SOLUTION"), is_marker(line, "END SOLUTION"));
         if begins || ends {
-            ensure!(is_inside == ends, "its markers are not in pairs; check each {}", line.trim());
+            ensure!(
+                is_inside == ends,
+                "the exercise's markers are not in pairs; check each {}",
+                line.trim()
+            );
             is_inside = begins;
             continue;
         }
@@ -102,7 +105,7 @@ fn versions(code: &str) -> Result<(String, String)> {
         solved.push(line);
         starter.extend((!is_inside).then_some(line));
     }
-    ensure!(!is_inside, "its solution has no end; add the line // END SOLUTION");
+    ensure!(!is_inside, "the exercise's solution has no end; add the line // END SOLUTION");
     Ok((starter.join("\n"), solved.join("\n")))
 }
 

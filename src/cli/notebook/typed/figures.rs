@@ -42,8 +42,8 @@ pub fn number(cells: &mut [Value]) -> Result<()> {
                     text.replace_range(place, &format!("{}{number}{}{label})", LINK.0, LINK.1));
                 }
                 None if text[place].starts_with(REFERENCE) => bail!(
-                    "@{label} in the cell `{}` refers to no figure: begin the figure's cell with `//| label: {label}` and `//| fig-cap: A caption`",
-                    id(cell)
+                    "{}: @{label} refers to no figure: begin the figure's cell with `//| label: {label}` and `//| fig-cap: A caption`",
+                    super::place(cell)
                 ),
                 None => {}
             }

@@ -4,7 +4,7 @@ use anyhow::{Result, bail, ensure};
 use serde_json::{Value, json};
 
 use super::blocks::{Block, below, blocks};
-use super::{add_tag, figures, fold_code, id, is_code, source};
+use super::{add_tag, figures, fold_code, is_code, source};
 
 pub const ANSWER: &str = "<details><summary><b>The answer</b> and its explanation</summary>";
 
@@ -17,8 +17,8 @@ pub fn read(cells: &mut [Value]) -> Result<()> {
 
         let Some((result, after)) = after.split_first_mut().filter(|it| is_code(it.0)) else {
             bail!(
-                "the prediction `{}` has no result: put its experiment directly below it",
-                id(cell)
+                "{}: the prediction has no result: put its experiment directly below it",
+                super::place(cell)
             );
         };
         add_tag(result, "result");
@@ -45,8 +45,8 @@ fn take_questions(cell: &mut Value) -> Result<bool> {
         let ticked = Vec::from_iter(items.iter().filter(|it| it.0).map(|it| &it.1));
         ensure!(
             ticked.len() == 1 && items.len() > 1,
-            "the prediction `{}` has {} of its {} choices ticked: give it several choices, and tick the right one with [x]",
-            id(cell),
+            "{}: the prediction has {} of its {} choices ticked: give it several choices, and tick the right one with [x]",
+            super::place(cell),
             ticked.len(),
             items.len()
         );

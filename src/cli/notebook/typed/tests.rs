@@ -5,7 +5,8 @@ use crate::notebook::jupytext;
 
 fn cells_after(text: &str, earlier: &[Value]) -> Result<Vec<Value>> {
     let typed = jupytext::parse(Path::new("a.md"), text)?;
-    Ok(converted(&typed, earlier)?.cells().to_vec())
+    let saved = String::from_utf8(converted(&typed, earlier)?.bytes()?)?;
+    Ok(Document::parse(Path::new("a.ipynb"), &saved)?.cells().to_vec())
 }
 
 fn cells(text: &str) -> Vec<Value> {
@@ -153,17 +154,26 @@ fn the_source_of_an_assignment_keeps_its_markers() {
 }
 
 #[test]
+fn a_header_does_not_shift_the_lines() {
+    for header in ["---\ntitle: T\n---\n", "---\na: b\n---\n", "\n\n\n"] {
+        let text = format!("{header}Words.\n\n```rust\n//| label: a b\n1\n```\n");
+        let error = format!("{:#}", cells_after(&text, &[]).unwrap_err());
+        assert!(error.starts_with("a.md: line 7: "), "{error}");
+    }
+}
+
+#[test]
 fn each_mistake_gets_a_sentence() {
     for (old, new, said) in [
-        ("- [x]", "- [ ]", "has 0 of its 2 choices ticked"),
+        ("- [x]", "- [ ]", "line 10: the prediction has 0 of its 2 choices ticked"),
         ("  steeply\n", "\n## Next\n", "has no result"),
         ("label: model", "label: answer", "two cells have the label `answer`"),
-        ("label: model", "label: my model", "cannot be a label"),
+        ("label: model", "label: my model", "line 6: \"my model\" cannot be a label"),
         ("label: model", "tags:", "has no value on its line"),
-        ("see @fig-wait", "see @fig-weight", "@fig-weight in the cell `break-it-raise`"),
-        ("-let load = 0.5;", "-let load = 5;", "no code above it has"),
+        ("see @fig-wait", "see @fig-weight", "line 26: @fig-weight refers to no figure"),
+        ("-let load = 0.5;", "-let load = 5;", "line 26: no code above the diff has"),
         ("-let load = 0.5;\n", "", "only adds lines"),
-        ("/// END SOLUTION\n", "", "has no end"),
+        ("/// END SOLUTION\n", "", "line 34: the exercise's solution has no end"),
         ("/// BEGIN SOLUTION", "// begin solution", "is no marker"),
     ] {
         let error = format!("{:#}", cells_after(&LECTURE.replace(old, new), &[]).unwrap_err());

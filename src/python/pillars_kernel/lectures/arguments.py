@@ -193,9 +193,10 @@ What is printed:
     before it. After long code, it stays with the paragraph below it.
   - An animation, or a figure with sliders and menus, becomes a still at the
     initial positions. The still of a protocol has up to 20 steps.
-  - A board or a live view becomes a line that refers to the notebook.
+  - A board becomes a line that refers to the notebook. A live view also gets a
+    still of its recorded run.
   - The answer to a prediction is printed in place, because the text continues
-    from it.
+    from it. --no-solutions omits the answer, along with the result.
   - Hints are printed at the end, under the bold label of their problem. A hint
     is a <details> whose summary contains "hint", but neither "solution" nor
     "answer".
@@ -275,7 +276,7 @@ def arguments() -> argparse.Namespace:
             "--output-dir", type=Path, metavar="DIR", help="where to write (default: beside each notebook)"
         )
     add = handout.add_mutually_exclusive_group().add_argument
-    add("--no-solutions", dest="solutions", action="store_const", const="omit", help="omit the folded solutions")
+    add("--no-solutions", dest="solutions", action="store_const", const="omit", help="omit solutions and answers")
     tagged = 'also print the cells with the tag "solution", in NAME.solutions.pdf'
     add("--all-solutions", dest="solutions", action="store_const", const="all", help=tagged)
     handout.set_defaults(solutions="end", private=False, text=False, confirm=False)

@@ -99,11 +99,14 @@ def is_stale_mark(output: Any) -> bool:
 
 
 def results(cell: Any) -> list[Any]:
-    """The outputs without claims that hold, which repeat the text, and without boards, which need a kernel."""
+    """The outputs without claims that hold, which repeat the text, and without boards, which need a kernel.
+
+    A live view is represented by its recorded run."""
 
     def is_result(output: Any) -> bool:
-        is_claim = 'class="pillars-claim"' in output.get("data", {}).get("text/html", "")
-        return not (is_board(output) or is_claim or is_stale_mark(output))
+        page = output.get("data", {}).get("text/html", "")
+        is_claim = 'class="pillars-claim"' in page
+        return "<pillars-live-" in page or not (is_board(output) or is_claim or is_stale_mark(output))
 
     return [output for output in cell.get("outputs", []) if is_result(output)]
 

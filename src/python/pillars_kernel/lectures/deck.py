@@ -153,6 +153,10 @@ def retitle(slide: Slide) -> None:
     """Tells the automatic slides of a section apart."""
     titles = (title_of(output) for cell in slide.cells for output in cell.get("outputs", []))
     label = label_of(slide.cells[0])
+    if label.lower() in slide.title.lower():
+        label = ""
+    elif slide.cells[0].cell_type == "markdown":
+        slide.cells[0].source = slide.cells[0].source.removeprefix(f"**{label}**\n\n")
 
     slide.title = next(filter(None, titles), f"{slide.title}: {label}" if label else slide.title)
 

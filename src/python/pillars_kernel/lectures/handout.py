@@ -1,6 +1,7 @@
 """What a notebook has on paper: no folded code, nothing that needs a kernel, and the solutions at the end."""
 
 import re
+from itertools import pairwise
 from typing import Any
 
 from nbconvert.preprocessors import Preprocessor
@@ -8,6 +9,7 @@ from traitlets import Unicode
 
 from .cells import (
     HEADING,
+    changed,
     folds_in,
     has_tag,
     headings,
@@ -42,8 +44,10 @@ class Handout(Preprocessor):
             for cell in (cell for cell in notebook.cells if has_tag(cell, "solution")):
                 cell.metadata.tags = [RELEASED if tag == "solution" else tag for tag in cell.metadata.tags]
 
-        appendix = Appendix()
+        appendix = Appendix(has_answers=self.solutions != "omit")
         public = public_cells(with_numbers(notebook.cells, self.log.warning), self.log.warning)
+        if self.solutions == "omit":
+            public = without_results(public)
         cells = [rest for cell in for_paper(public) for rest in appendix.take_from(cell)]
         if appendix.hints:
             cells += [text_cell("## Hints"), *appendix.hints]
@@ -51,6 +55,19 @@ class Handout(Preprocessor):
             cells += [text_cell('<div class="pillars-new-page"></div>\n\n## Solutions'), *appendix.solutions]
         replace_cells(notebook, cells)
         return notebook, resources
+
+
+def without_results(cells: list[Any]) -> list[Any]:
+    """Replaces the result of each prediction by a line. The caption of its figure would give the answer away too."""
+    kept = []
+    for before, cell in pairwise([None, *cells]):
+        if has_tag(cell, "result"):
+            kept.append(text_cell("*Run this experiment in the notebook to check your prediction.*"))
+        elif before and has_tag(before, "result") and cell.source.startswith("**Figure "):
+            kept.append(changed(cell, source="\n\n".join(paragraphs(cell.source)[1:])))
+        else:
+            kept.append(cell)
+    return kept
 
 
 def for_paper(cells: list[Any]) -> list[Any]:
@@ -77,7 +94,8 @@ def for_paper(cells: list[Any]) -> list[Any]:
 class Appendix:
     """Collects hints and solutions, each under the label of its problem or else the heading above it."""
 
-    def __init__(self) -> None:
+    def __init__(self, has_answers: bool) -> None:
+        self.has_answers = has_answers
         self.hints: list[Any] = []
         self.solutions: list[Any] = []
         self.label = "Introduction"
@@ -99,7 +117,7 @@ class Appendix:
 
     def take_fold(self, summary: str, content: str, cell: Any) -> str:
         # The text goes on from the answer to a prediction.
-        if "<b>The answer</b>" in summary:
+        if self.has_answers and "<b>The answer</b>" in summary:
             return "**The answer.**" + (" " if content[:1].isalnum() else "\n\n") + content
         is_hint = re.search(r"(?i)\bhints?\b", summary) and not re.search("(?i)solution|answer", summary)
         (self.hints if is_hint else self.solutions).append(text_cell(f"### {self.label}\n\n{content}", cell))

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from .cells import has_tag, is_folded, plain, results
+from .cells import has_tag, is_board, is_folded, plain, results
 from .confirmation import fingerprint
 from .written import Content
 
@@ -41,7 +41,7 @@ def earlier_fingerprints(content: Content, carrier: Any) -> dict[str, str]:
 
     has_own_number = any(taken.cell is source for taken in content.numbers)
     if (shows_outputs(content) or has_own_number) and not has_tag(source, VARIES):
-        printed = "\n".join(map(plain, results(source)))
+        printed = "\n".join(plain(output) for output in results(source) if not is_board(output))
         parts[f"the output of {cell}"] = content.description if shows_outputs(content) else printed
     return {name: fingerprint(f"{carrier.get('id')} {name}", text) for name, text in parts.items() if text}
 
