@@ -151,7 +151,8 @@ class LiveViews(Lab):
         self.after(lambda: self.view.get_by_label("Load").press("ArrowDown"))
 
         self.go(130)
-        expect(self.view.locator(".verdict")).to_contain_text(["✓ Linearizable", "✗ Not linearizable"])
+        verdicts = ["○ Requests fail at nodes 1 and 2. Linearizable so far.", "✗ Not linearizable"]
+        expect(self.view.locator(".verdict")).to_contain_text(verdicts)
         expect(self.view).to_contain_text(BAIT)
         before, after = (film["lanes"][0]["frames"] for film in (calm, self.film()))
         self.assertEqual(before[:20], after[:20])

@@ -151,7 +151,8 @@ class RunPicture(Lab):
         expect(picture.locator(".said").first).to_be_visible()
         (nodes, losses), shown = self.states[step], picture.evaluate(STATE)
         for (is_up, label, fields), card in zip(nodes, shown["cards"], strict=True):
-            expected = [label] if label else re.sub(r"Some\((\d)\)", r"\1", fields[8:-2]).lower().split(", ")
+            # A card leaves out `leads`, which never changes in a node without a label.
+            expected = [label] if label else re.sub(r"Some\((\d)\)", r"\1", fields[8:-2]).lower().split(", ")[:2]
             self.assertEqual(card, expected if is_up else ["down", *expected], step)
         links = [(re.search(r"from (node \d) to (node \d)", words), text) for words, text in shown["flying"]]
         if step < 11:  # no step is possible after a failure

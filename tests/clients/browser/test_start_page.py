@@ -110,7 +110,8 @@ class StartPage(Student):
         expect(status).to_contain_text("Each circle is an exercise")
         weeks = self.page.locator(".pillars-start section")
         expect(weeks.locator("h2").filter(has_text="Week")).to_have_count(12)
-        expect(weeks.nth(3).locator("li")).to_contain_text(["System models and remote procedure calls", "Quorums"])
+        expect(weeks.filter(has_text=re.compile(r"Week 4(?!\d)")).locator("li")).to_contain_text(["System models", "Quorums"])
+        expect(weeks.filter(has_text="The short way in").locator("li")).to_have_count(3)
         expect(weeks.locator("li")).to_have_count((NOTEBOOKS / "README.md").read_text("utf-8").count(".ipynb)"))
         self.expect_tally("Queues: Little's law", "0 of 4 solved")
         self.expect_tally("A key-value server", "0 of 5 solved")
@@ -307,7 +308,9 @@ class ReadingView(Student):
         expect(cells.last.locator(".pillars-claim")).to_be_hidden()
 
         self.retype(cells.first, "let w = 1;")
-        expect(cells.last.locator(".pillars-claim")).to_be_visible()
+        output = cells.last.locator(".jp-OutputArea-output")
+        expect(output).to_be_visible()
+        self.assertIn("Not checked", output.evaluate("it => getComputedStyle(it, '::after').content"))
         cells.last.locator(".pillars-mark").click()
         expect(cells.last.get_by_text("claim failed: Quorums overlap.")).to_be_visible()
 
