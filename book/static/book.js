@@ -11,7 +11,8 @@ if (typeof Search !== "undefined") {
 // A link into a folded part unfolds it.
 {
   const reveal = () => {
-    const target = document.querySelector(":target");
+    // The anchor of a prediction's result stands before its fold.
+    const target = document.querySelector(":target + .book-result > summary") ?? document.querySelector(":target");
     if (!target?.closest("details")) return;
     for (let fold = target; (fold = fold.parentElement.closest("details")); ) fold.open = true;
     target.scrollIntoView();

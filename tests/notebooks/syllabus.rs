@@ -95,6 +95,19 @@ fn plans() -> [Vec<Week>; 2] {
 }
 
 #[test]
+fn each_short_lecture_fills_most_of_45_minutes() {
+    const EXERCISE: f64 = 15.0;
+    for name in ["queues", "quorums", "cap"] {
+        let lecture = read_notebook(&root().join(format!("notebooks/short/{name}.ipynb")));
+        let reading: f64 = lecture["cells"].as_array().unwrap().iter().map(minutes).sum();
+        assert!(
+            (35.0..=45.0).contains(&(reading + EXERCISE)),
+            "{name} needs {reading:.0} minutes to read"
+        );
+    }
+}
+
+#[test]
 fn each_chapter_states_about_the_time_that_its_contents_need() {
     for path in chapters() {
         let chapter = read_notebook(&path);

@@ -15,12 +15,12 @@ use anyhow::{Context as _, Result, bail};
 use clap::Args;
 use pillars_prebuild::{Environment, source_root};
 use pillars_unix::{SignalKind, signals};
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::task::{JoinSet, LocalSet};
 use walkdir::{DirEntry, WalkDir};
 
 use crate::files::{is_visible, unreadable_folder};
-use crate::notebook::document::{Document, cell_name, has_tag};
+use crate::notebook::document::{Document, LINE, cell_name, has_tag};
 use crate::notebook::outputs::{self, Outputs, plain};
 use crate::notebook::session::{self, Ending, Session};
 use crate::notebook::share::{Share, reuse};
@@ -185,7 +185,9 @@ async fn one(mut document: Document, how: Rc<How>, finish: Finish) -> Result<Out
 
 /// Runs the cells in order, up to the first that fails.
 async fn cells(document: &mut Document, session: &mut Session, how: &How) -> Result<Outcome> {
-    let path = document.path.display().to_string();
+    let has_lines = document.cells().iter().any(|cell| cell[LINE].is_u64());
+    let text = super::pair::text_of(document).filter(|_| has_lines);
+    let path = text.as_ref().unwrap_or(&document.path).display().to_string();
     let mut left_out: Vec<String> = Vec::new();
     let mut outputs = Outputs::default();
     for index in 0..document.cells().len() {
@@ -257,11 +259,27 @@ fn ours(cells: &mut [Value], index: usize, error: Value) -> Value {
 
 /// Prints which cell has failed, and its error.
 pub fn report(path: &str, index: usize, cell: &Value, error: &Value) {
-    let text = |field: &str| error[field].as_str().unwrap_or_default().to_owned();
-    // The kernel counts only the cells that it runs, so it has another number for this one.
-    let message = text("evalue").replace(&format!("(cell {}, ", cell["execution_count"]), "(");
-    told!("{path}: {} failed: {}: {message}", cell_name(index, cell), text("ename"));
-    show_traceback(error);
+    let text = |value: &Value| relocated(value.as_str().unwrap_or_default(), cell);
+    let (name, message) = (text(&error["ename"]), text(&error["evalue"]));
+    told!("{path}: {} failed: {name}: {message}", cell_name(index, cell));
+    let traceback = Vec::from_iter(error["traceback"].as_array().into_iter().flatten().map(text));
+    show_traceback(&json!({ "traceback": traceback }));
+}
+
+/// Rewrites the places in this cell. The kernel counts only the cells that it runs, so it has another number for it.
+fn relocated(text: &str, cell: &Value) -> String {
+    // An exercise has lost the lines of its solution.
+    let first = cell[LINE].as_u64().filter(|_| !has_tag(cell, "exercise"));
+    let place = |rest: &str| {
+        let after = rest.trim_start_matches(|c: char| c.is_ascii_digit());
+        match (first, rest[..rest.len() - after.len()].parse::<u64>()) {
+            (Some(first), Ok(line)) => format!("line {} of the text{after}", first + line - 1),
+            _ => format!("line {rest}"),
+        }
+    };
+    let own = format!("cell {}, line ", cell["execution_count"]);
+    let mut parts = text.split(&own);
+    parts.next().unwrap_or_default().to_owned() + &parts.map(place).collect::<String>()
 }
 
 /// Prints the lines of a cell's error, in colour on a terminal.

@@ -110,7 +110,9 @@ class StartPage(Student):
         expect(status).to_contain_text("Each circle is an exercise")
         weeks = self.page.locator(".pillars-start section")
         expect(weeks.locator("h2").filter(has_text="Week")).to_have_count(12)
-        expect(weeks.filter(has_text=re.compile(r"Week 4(?!\d)")).locator("li")).to_contain_text(["System models", "Quorums"])
+        expect(weeks.filter(has_text=re.compile(r"Week 4(?!\d)")).locator("li")).to_contain_text(
+            ["System models", "Quorums"]
+        )
         expect(weeks.filter(has_text="The short way in").locator("li")).to_have_count(3)
         expect(weeks.locator("li")).to_have_count((NOTEBOOKS / "README.md").read_text("utf-8").count(".ipynb)"))
         self.expect_tally("Queues: Little's law", "0 of 4 solved")

@@ -12,9 +12,11 @@ from pillars_kernel.lectures.deck import Deck
 from pillars_kernel.lectures.handout import Handout
 from pillars_kernel.lectures.pages import with_choices
 from pillars_kernel.lectures.portable import DOLLAR, plain_prices, with_footnotes
+from pillars_kernel.lectures.script import Beside
 
 pytestmark = pytest.mark.run
 
+QUEUES = ROOT / "notebooks/short/queues.ipynb"
 EXERCISE = """let mine = 0;
 // BEGIN SOLUTION
 let mine = 21;
@@ -130,6 +132,12 @@ def test_a_starter_must_run_and_a_failed_lecture_does_not_hold_up_the_others(tex
     assert (text.parent / "broken/ring.json").exists() and not other.with_suffix(".ipynb").exists()
 
 
+def test_an_error_names_its_line_of_the_text(text):
+    replace(text, "let key = 21;\n```\n\n**Predict", "let key = 21;\nlet _other = kye;\n```\n\n**Predict")
+    said = says(1, "[E0425] (line 6 of the text)", "accept", text)
+    assert "ring.md: cell 2 (id key, from line 5 of the text) failed" in said and "--> line 6 of the text" in said
+
+
 def test_the_notation_works_in_a_notebooks_cells(tmp_path):
     file = tmp_path / "ring.ipynb"
     question = new_markdown_cell("**Predict.** How many?\n\n- [x] Many\n- [ ] Few", id="question")
@@ -146,13 +154,21 @@ def test_the_notation_works_in_a_notebooks_cells(tmp_path):
 
 
 def short_lecture():
-    return nbformat.read(ROOT / "notebooks/short/queues.ipynb", 4)
+    return nbformat.read(QUEUES, 4)
 
 
-def test_the_first_deck_has_the_live_view_and_repeats_no_title():
-    slides = {it.title: it for it in Deck(short_lecture().cells, "queues").slides}
-    assert "An exercise" in slides and "**The answer" not in str(slides["A model of the server: The answer"].cells)
-    assert any("<pillars-live-" in str(it.cells) and "**Figure 2.**" in str(it.cells) for it in slides.values())
+def test_the_first_deck_has_all_that_was_typed():
+    beside = Beside.of(QUEUES, short_lecture())
+    slides = [(it.title, str(it.cells)) for it in Deck(short_lecture().cells, "queues", beside).slides]
+    for title, *shown in [
+        ("Why a busy server is slow", "A shop's server needs"),
+        ("A model of the server: The answer", "'**C.** It more than doubles"),
+        ("The wait grows steeply with the load: After the change", "<img"),
+        ("A rush hour", "<pillars-live-", "**Figure 2.**"),
+        ("An exercise", "The shop promises"),
+        ("Where to go from here: Sources", "J. D. C. Little"),
+    ]:
+        assert any(title == it and all(words in cells for words in shown) for it, cells in slides), title
 
 
 @pytest.mark.parametrize(("solutions", "tells"), [("end", True), ("omit", False)])

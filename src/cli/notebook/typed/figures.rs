@@ -42,8 +42,9 @@ pub fn number(cells: &mut [Value]) -> Result<()> {
                     text.replace_range(place, &format!("{}{number}{}{label})", LINK.0, LINK.1));
                 }
                 None if text[place].starts_with(REFERENCE) => bail!(
-                    "{}: @{label} refers to no figure: begin the figure's cell with `//| label: {label}` and `//| fig-cap: A caption`",
-                    super::place(cell)
+                    "{}: @{label} is none of the figures [{}]: correct it, or begin the figure's cell with `//| label: {label}` and `//| fig-cap: A caption`",
+                    super::place(cell),
+                    figures.join(", ")
                 ),
                 None => {}
             }

@@ -4,6 +4,7 @@ use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
 use super::{add_tag, fold_code, source};
+use crate::notebook::document::LINE;
 use crate::notebook::jupytext;
 
 /// The options that are switches, each with the value that has an effect, and the tag that it stands for.
@@ -74,6 +75,10 @@ pub(super) fn applied(typed: &Value, is_text: bool) -> Result<Value> {
         let others = head(code).filter(|line| option(line).is_none());
         let lines = Vec::from_iter(others.chain(code.lines().skip(head(code).count())));
         cell["source"] = json!(lines.join("\n").trim_start_matches('\n'));
+        if let Some(first) = cell[LINE].as_u64() {
+            let removed = code.lines().count() - source(&cell).lines().count();
+            cell[LINE] = json!(first + removed as u64);
+        }
     }
     if is_text && ["claim(", "claims("].iter().any(|call| source(&cell).starts_with(call)) {
         add_tag(&mut cell, "claims");

@@ -170,10 +170,14 @@ fn each_mistake_gets_a_sentence() {
         ("label: model", "label: answer", "two cells have the label `answer`"),
         ("label: model", "label: my model", "line 6: \"my model\" cannot be a label"),
         ("label: model", "tags:", "has no value on its line"),
-        ("see @fig-wait", "see @fig-weight", "line 26: @fig-weight refers to no figure"),
+        (
+            "see @fig-wait",
+            "see @fig-weight",
+            "line 26: @fig-weight is none of the figures [fig-wait]",
+        ),
         ("-let load = 0.5;", "-let load = 5;", "line 26: no code above the diff has"),
         ("-let load = 0.5;\n", "", "only adds lines"),
-        ("/// END SOLUTION\n", "", "line 34: the exercise's solution has no end"),
+        ("/// END SOLUTION\n", "", "line 35: the exercise's solution has no end"),
         ("/// BEGIN SOLUTION", "// begin solution", "is no marker"),
     ] {
         let error = format!("{:#}", cells_after(&LECTURE.replace(old, new), &[]).unwrap_err());

@@ -173,7 +173,8 @@ Slides from cells:
   theorems, and predictions with their answers. They also show unfolded code of
   up to 40 lines that is tagged "algorithm" or "example", or has none of the
   chapters' tags. A section with none of these is represented by its first
-  paragraph. Everything else goes to the speaker's notes.
+  paragraph. A typed edit is followed by its effect, and footnotes get a slide.
+  Everything else goes to the speaker's notes.
 
   A cell's metadata can also define slides:
 

@@ -72,7 +72,7 @@ class Deck:
 
     def add_section(self, section: list[Any]) -> None:
         first, before = len(self.slides) + len(self.code), None
-        for cell in with_types(section) if self.is_automatic else section:
+        for cell in with_types(section, self.script.cells, self.script.records) if self.is_automatic else section:
             kind = self.role_of(cell)
             if kind == "skip":
                 continue
@@ -152,13 +152,12 @@ def cells_of(written: Written) -> list[Any]:
 def retitle(slide: Slide) -> None:
     """Tells the automatic slides of a section apart."""
     titles = (title_of(output) for cell in slide.cells for output in cell.get("outputs", []))
-    label = label_of(slide.cells[0])
-    if label.lower() in slide.title.lower():
-        label = ""
-    elif slide.cells[0].cell_type == "markdown":
-        slide.cells[0].source = slide.cells[0].source.removeprefix(f"**{label}**\n\n")
-
-    slide.title = next(filter(None, titles), f"{slide.title}: {label}" if label else slide.title)
+    first, label = slide.cells[0], label_of(slide.cells[0])
+    slide.title = next(filter(None, titles), slide.title)
+    if label.lower() not in slide.title.lower():
+        slide.title += f": {label}"
+        # A paragraph that has only the label would repeat the title.
+        first.source = re.sub(rf"\A\*\*{re.escape(label)}\*\*(\n\n|\Z)", "", first.source)
 
 
 def begins_slide(cell: Any) -> bool:

@@ -64,7 +64,8 @@ def without_results(cells: list[Any]) -> list[Any]:
         if has_tag(cell, "result"):
             kept.append(text_cell("*Run this experiment in the notebook to check your prediction.*"))
         elif before and has_tag(before, "result") and cell.source.startswith("**Figure "):
-            kept.append(changed(cell, source="\n\n".join(paragraphs(cell.source)[1:])))
+            number = cell.source[: cell.source.find("**", 2) + 2]
+            kept.append(changed(cell, source="\n\n".join([f"{number} *Not printed.*", *paragraphs(cell.source)[1:]])))
         else:
             kept.append(cell)
     return kept
