@@ -107,7 +107,9 @@ def test_one_environment_serves_slides_handouts_books_and_homework(ada):
     said += ada.runs("homework", "new", "class", "class.txt") + ada.runs("homework", "assign", "class", "hw-cap")
     assert all((ada.home / it).exists() for it in ("out/00-first.pdf", "site/index.html", "class/handouts/grace"))
     assert "Python environment" not in said and "MathJax" not in said
-    assert len([*ada.home.glob("data/python/*/pyvenv.cfg")]) == 1 and not (ada.clone / "target").exists()
+    assert len([*ada.home.glob("data/python/*/pyvenv.cfg")]) == 1
+    # The clone gets no tools, but only the WebAssembly of the example's live view.
+    assert {it.name for it in ada.clone.glob("target/*/*")} <= {"web"}
 
 
 def test_the_formgrader_opens_and_leaves_the_course_to_other_commands(ada):

@@ -45,7 +45,8 @@ What a slide shows:
   output: 1        that output, counted from 1
   set: load = 0.9  the output with a control at this position
   step: end        the output's animation at this step (see below)
-  crop: 0 to 50    a part of the output's height, in per cent
+  crop: 0 to 50    a part of the figure's height, in per cent; the explanation
+                   of a verdict then goes to the speaker's notes
   from: TEXT       code, starting at the line with this text
   to: TEXT         the last line of that code (default: the end of its block)
   mark: TEXT       a highlight on the first line with this text

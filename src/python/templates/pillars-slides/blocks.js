@@ -60,13 +60,15 @@ function textBlock(node) {
 
 /**
  * What an output says below its figure, such as the steps of a counterexample, is for the speaker.
+ * So is the explanation between a verdict and a cropped figure, because it is about the whole figure.
  * @type {(output: HTMLElement) => Block[]}
  */
 function outputBlocks(output) {
   if (output.matches(".jp-Mermaid")) return [{ node: output, kind: "figure" }];
   const blocks = shownBlocks(output);
   const figure = blocks.findIndex((block) => block.kind === "figure");
-  return blocks.map(({ node, kind }, at) => ({ node, kind: figure >= 0 && at > figure && kind === "output" ? "note" : kind }));
+  const lastShown = output.closest(".cropped") ? 0 : figure;
+  return blocks.map(({ node, kind }, at) => ({ node, kind: figure >= 0 && at > lastShown && kind === "output" ? "note" : kind }));
 }
 
 /** @type {(parent: Element) => Block[]} */
