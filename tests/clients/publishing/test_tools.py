@@ -122,7 +122,7 @@ def printable(chapter):
     """The outputs, but for boards and what unsolved exercises show."""
     cells = [cell for cell in nbformat.read(chapter, 4).cells if not {"exercise", "notebook-only"} & set(cell.metadata.get("tags", []))]
     outputs = [output.get("data", {}) for cell in cells for output in cell.get("outputs", [])]
-    return [data for data in outputs if "pillars-play-record" not in data.get("text/html", "")]
+    return [data for data in outputs if not re.search("(?s)pillars-play-record(?!.*<pillars-live-)", data.get("text/html", ""))]
 
 
 @pytest.mark.lectures
