@@ -16,7 +16,9 @@ fn findings(notebook: &Path) -> Vec<String> {
     let sentences = lines.flat_map(|line| line.as_str().unwrap().split(". "));
     let is_finding =
         |it: &&str| ["Shaded", "stale", "inearizable"].iter().any(|word| it.contains(word));
-    sentences.filter(is_finding).map(str::to_owned).collect()
+    // The saved outputs have a tick even for a store whose requests fail.
+    let without_tick = |it: &str| it.split_once("✓ ").map_or(it, |(_, rest)| rest).to_owned();
+    sentences.filter(is_finding).map(without_tick).collect()
 }
 
 #[test]

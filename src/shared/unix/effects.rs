@@ -161,8 +161,9 @@ unsafe fn opens(path: usize, flags: usize) {
 /// Reports a read, unless it serves to learn about the system.
 unsafe fn reads(path: usize, aspect: Aspect) {
     // SAFETY: the caller passes null or a C string.
-    let path = Path::new(OsStr::from_bytes(unsafe { text(path) }));
-    if !path.is_empty() && !path.starts_with("/proc") && !path.starts_with("/sys") {
+    let name = unsafe { text(path) };
+    let path = Path::new(OsStr::from_bytes(name));
+    if !name.is_empty() && !path.starts_with("/proc") && !path.starts_with("/sys") {
         report(Effect::Read(aspect, path));
     }
 }
