@@ -178,7 +178,7 @@ def main(folder: Path) -> None:
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     with tempfile.TemporaryDirectory() as work:
-        paths, courses = published([ROOT / "notebooks"])
+        paths, courses = published([ROOT / "notebooks", ROOT / "notebooks/short"])
         public = PublicFiles.write(courses, Path(work))
         for module in filter(None, (module_of(notebook, public) for notebook in paths.values())):
             for file in (module.file, module.file.with_suffix(".json")):

@@ -53,7 +53,7 @@ def compile_libraries_and_chapters() -> None:
     program = ROOT / "target/release/pillars"
     run(program, "install", "--wait", "--prefix", HOME / "jupyter")
     # Not the exercises, whose solutions would be among the compiled cells.
-    run(program, "run", *sorted((ROOT / "notebooks").glob("*.ipynb")))
+    run(program, "run", *sorted((ROOT / "notebooks").glob("*.ipynb")), ROOT / "notebooks/short")
     os.environ["PILLARS_PROGRAM"] = str(program)
     run(TOOLS / "bin/python", "-m", "book.boards", ROOT / "target/shipped-boards")
     # The index for completion is valid only for the files from which it was made.

@@ -33,7 +33,7 @@ class Lecturer(User):
         self.edit_first_notebook("9.0, 0.5", "5.0, 0.5")
         with self.assertRaisesRegex(AssertionError, "00-first.md has changed"):
             self.publish()
-        with self.assertRaisesRegex(AssertionError, "00-first.ipynb: cell .* At a load of 90 %"):
+        with self.assertRaisesRegex(AssertionError, "00-first.md: cell .* At a load of 90 %"):
             self.publish("--accept")
         self.assertEqual(page.read_bytes(), published)
 

@@ -3,7 +3,6 @@
 import csv
 import hashlib
 import os
-import re
 import shutil
 from pathlib import Path
 from urllib.parse import parse_qs
@@ -20,11 +19,6 @@ def keep(folder, place):
         partial = place.with_suffix(".partial")
         shutil.rmtree(partial, ignore_errors=True)
         shutil.copytree(folder, partial, symlinks=True).rename(place)
-
-
-def without_checksums(text):
-    """The checksum of a recorded run also covers its colours and its nodes' cards, which differ between versions."""
-    return re.sub(r"\(recorded run, checksum \w+\)", "(recorded run)", text)
 
 
 class FromTheFirstVersion(User):
@@ -164,12 +158,15 @@ class FromTheFifthVersion(FromTheFirstVersion):
         self.pip_install(*RELEASE, "pillars-kernel[book]")
         pillars = ["env", f"PATH={self.prefix}/bin:/usr/bin:/bin", "pillars"]
 
-        # The upgrade step records the new version, and changes neither the session's results nor the deck.
         shutil.unpack_archive(STORED / "lecture.tar.xz", self.home / "lecture")
-        notebook, deck = self.home / "lecture/outage.ipynb", self.home / "lecture/slides/outage.md"
-        saved = (without_checksums(self.runs(*pillars, "text", notebook)), deck.read_bytes())
+        notebook = self.home / "lecture/outage.ipynb"
+
+        # These are the changelog's upgrade steps. stored.rs compares the session's findings.
+        text = notebook.read_text().replace("LiveView::of_replicas", "LiveView::of")
+        text = text.replace(", raft,", ", &System::of(5, raft),")
+        notebook.write_text(text.replace("LastWriterWins::new", "&System::of(5, LastWriterWins::new)"))
         self.runs(*pillars, "accept", notebook)
-        self.assertEqual((without_checksums(self.runs(*pillars, "text", notebook)), deck.read_bytes()), saved)
+        self.runs(*pillars, "slides", "--confirm", notebook)
         self.runs(*pillars, "check", notebook)
 
         self.runs(*pillars, "slides", notebook)
