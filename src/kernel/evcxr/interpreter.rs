@@ -86,7 +86,8 @@ impl Reference {
         let library = library.map_err(|error| not_ready(error.to_string()))?;
         let folder = self.folder.clone().map_err(not_ready)?;
         let (evaluator, output, child) = Evaluator::start(&library, folder).map_err(not_ready)?;
-        self.stopper.child_is(Box::new(move || child.id()), evaluator.dir());
+        self.stopper.child_is(Box::new(move || child.id()));
+        self.stopper.folder_is(evaluator.dir());
         self.started = Some(Started { evaluator, output, library });
         Ok(())
     }
