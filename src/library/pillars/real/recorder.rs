@@ -18,8 +18,9 @@ const PLACE: &str = "Recorder::record";
 const MOST_CLIENTS: usize = 256;
 const MOST_OPERATIONS: usize = 1_000_000;
 
-/// How long the clients go on trying their final reads.
-const LAST_TRIES: Duration = Duration::from_secs(3);
+/// How long the clients go on trying their final reads. After an election, the reads of etcd 3.4 can be stuck for
+/// several seconds.
+const LAST_TRIES: Duration = Duration::from_secs(10);
 
 /// What a client learns from a call. `Some(reply)` is a response, and `None` means that the outcome is
 /// unknown, as after a timeout or any other error. An [`End`] can also say that the call has certainly
@@ -149,7 +150,7 @@ impl<'a> Recorder<'a> {
     /// not repeat a write.
     ///
     /// Before the clock starts, each client reads the whole object until it gets a response. At the end
-    /// it does so again, for up to three seconds; these *final reads* show whether writes were lost.
+    /// it does so again, for up to ten seconds; these *final reads* show whether writes were lost.
     ///
     /// # Panics
     /// If a client gets no first response within 30 seconds, if the object is not in its initial state,
