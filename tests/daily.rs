@@ -306,12 +306,12 @@ fn jupytexts_files_run_also_beyond_an_error() {
         .unwrap();
     fs::write(dir.join("b.rs"), "// %%\n// :vars\nassert!(true);").unwrap();
     fs::write(dir.join("c.rs"), "fn main() {}").unwrap();
-    expect(&dir, &["run", "a.md"], 1, "cell 2 (id none-u-unwrap) failed");
+    expect(&dir, &["run", "a.md"], 1, "(id none-u-unwrap, from line 3 of the text) failed");
     expect(
         &dir,
         &["run", "a.md", "--allow-errors", "--output-dir", "out"],
         0,
-        "cell 2 (id none-u-unwrap) failed",
+        "(id none-u-unwrap, from line 3 of the text) failed",
     );
     assert_eq!(printed(&dir.join("out/a.ipynb")), "42\n");
     expect(&dir, &["check", "b.rs"], 0, "has no outputs to compare");

@@ -58,11 +58,12 @@ NodeName=node NodeHostname={host} NodeAddr={address} CPUs=3 RealMemory=3072
 PartitionName=all Nodes=node Default=YES
 """
 
-# Each point notes who begins to measure it, and then waits as long as a file holds it.
+# Each point notes who begins to measure it, and then waits as long as a file holds it. The name of the variable is
+# computed, because the saved points would otherwise depend on its value.
 CELLS = [
     """fn begin(point: f64) {
         use std::io::Write;
-        let task = std::env::var("SLURM_ARRAY_TASK_ID").unwrap_or("none".into());
+        let task = std::env::var(["SLURM", "ARRAY_TASK_ID"].join("_")).unwrap_or("none".into());
         let mut notes = std::fs::File::options().append(true).create(true).open("begun").unwrap();
         notes.write_all(format!("{point} {task} {}\\n", std::process::id()).as_bytes()).unwrap();
         while std::path::Path::new(&format!("hold-{point}")).exists() {

@@ -171,6 +171,13 @@ fn name_in_history(path: &str) -> Option<String> {
     TEMPLATES.iter().any(|template| template.1 == name).then(|| name.to_owned())
 }
 
+/// These releases left the key of an answer sheet in its cell, so no copy of theirs has that cell concealed.
+fn as_released(mut version: Version) -> Version {
+    let keys = version.0.iter_mut().filter(|print| print.id == "answer-key");
+    keys.for_each(|print| print.texts.truncate(1));
+    version
+}
+
 /// This is how `shipped.txt` was begun, and how to make it anew if the fingerprints ever change.
 #[test]
 #[ignore = "other: reads every version of every chapter from git"]
@@ -201,7 +208,7 @@ fn the_history_has_every_release() {
         let (is_release, (blob, name)) = (released.contains(&file), file);
         let now = shipped_version(&name, &git(&["cat-file", "blob", &blob]));
         assert!(
-            is_renewing() || !is_release || history.has(&name, &now),
+            is_renewing() || !is_release || history.has(&name, &as_released(now.clone())),
             "{name} {blob} is missing"
         );
         let before = latest.entry(name.clone()).or_default();

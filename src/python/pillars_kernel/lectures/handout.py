@@ -60,10 +60,10 @@ class Handout(Preprocessor):
 def without_results(cells: list[Any]) -> list[Any]:
     """Replaces the result of each prediction by a line. The caption of its figure would give the answer away too."""
     kept = []
-    for before, cell in pairwise([None, *cells]):
+    for before, cell in pairwise([text_cell(""), *cells]):
         if has_tag(cell, "result"):
             kept.append(text_cell("*Run this experiment in the notebook to check your prediction.*"))
-        elif before and has_tag(before, "result") and cell.source.startswith("**Figure "):
+        elif has_tag(before, "result") and cell.source.startswith("**Figure "):
             number = cell.source[: cell.source.find("**", 2) + 2]
             kept.append(changed(cell, source="\n\n".join([f"{number} *Not printed.*", *paragraphs(cell.source)[1:]])))
         else:
