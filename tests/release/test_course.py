@@ -22,7 +22,8 @@ class Lecturer(User):
         first = self.course / "notebooks/00-first.md"
         text = first.read_text()
         self.assertIn(old, text)
-        self.addCleanup(first.write_text, text)
+        for file in (first, first.with_suffix(".ipynb"), first.parent / "broken/00-first.json"):
+            self.addCleanup(file.write_bytes, file.read_bytes())
         first.write_text(text.replace(old, new))
 
     def publishes_unless_a_claim_is_false(self):

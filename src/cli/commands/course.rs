@@ -117,7 +117,7 @@ const REQUIREMENTS: &str = "pillars-requirements.txt";
 
 /// Files that take effect line by line. If the lecturer has one already, it needs these lines.
 const LISTS: [(&str, &str); 2] = [
-    (".gitattributes", "*.ipynb diff=pillars\n"),
+    (".gitattributes", "*.ipynb diff=pillars\n**/broken/*.json -diff\n"),
     (".gitignore", "/.pillars\n/site\n/wheels\n.ipynb_checkpoints\n*.slides.html\n"),
 ];
 
