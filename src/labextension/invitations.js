@@ -19,6 +19,8 @@ export const STYLE = `
   }
   .pillars-invitation > del { background: #e0402f22; }
   .pillars-invitation > ins { background: #009e7322; }
+  /* A typed edit has the same lines below its paragraph. */
+  @media screen { .pillars-invitation:has(> del, > ins) + pre:has(> .language-diff) { display: none; } }
   .pillars-invitation button:not(.pillars-sides *) {
     margin: 6px 8px 0 0; padding: 3px 12px; font: inherit; color: inherit; cursor: pointer;
     background: var(--jp-layout-color2); border: 1px solid var(--jp-border-color1); border-radius: 4px;
