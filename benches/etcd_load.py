@@ -123,9 +123,12 @@ for round in 1..=5 {
     // tells the two costs apart, so the moderate load is the first at which the median has tripled.
     let port = leader.port();
     let alone = real_median(port, LOW, 8.0);
-    let mut loads = (1..).map(|step| LOW * 1.35_f64.powi(step));
-    let moderate = loads.find(|load| real_median(port, *load, 2.0) > 3.0 * alone).unwrap();
-    let median = real_median(port, moderate, 8.0);
+
+    // A short measurement finds a candidate. A hiccup can triple its median, so a long one has to confirm it.
+    let loads = (1..).map(|step| LOW * 1.35_f64.powi(step));
+    let candidates = loads.filter(|load| real_median(port, *load, 2.0) > 3.0 * alone);
+    let mut measured = candidates.map(|load| (load, real_median(port, load, 8.0)));
+    let (moderate, median) = measured.find(|(_, median)| *median > 3.0 * alone).unwrap();
     println!("round {round}: {alone:.2} ms at {LOW} writes a second, and {median:.2} ms at {moderate:.0}");
 
     let per_write = fitted(alone, moderate, median);
