@@ -107,6 +107,15 @@ class InvitationResults(Lab):
         expect(self.button("Apply")).to_be_focused()
         expect(self.page.locator(".pillars-side")).to_have_count(0)
 
+    def test_a_typed_edit_shows_its_lines_once_and_another_diff_stays(self) -> None:
+        cells = proposal("4", [])
+        cells[-1].source += "\n\n```diff\n-3\n+4\n```"
+        self.begin("typed.ipynb", [*cells, new_markdown_cell("A patch:\n\n```diff\n-old\n+new\n```")])
+        expect(self.page.locator(".pillars-invitation > ins")).to_contain_text("4")
+        expect(self.page.locator(".language-diff")).to_have_count(2)
+        expect(self.page.locator(".language-diff:visible")).to_contain_text(["+new"])
+        expect(self.page.locator(".language-diff:visible")).to_have_count(1)
+
     def test_apply_shows_an_error_and_runs_no_script_of_an_untrusted_output(self) -> None:
         self.begin("untrusted.ipynb", proposal("three", saved("✓ old<script>window.hasRun = true</script>")))
         self.button("Apply").click()
