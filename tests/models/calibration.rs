@@ -23,6 +23,9 @@ type Rates = (f64, f64);
 /// One measure of a result, with its exact value.
 type Measure<'a, R> = (&'a (dyn Fn(&R) -> Estimate + Sync), f64);
 
+/// How to read the mean time and a quantile of the times from a result.
+type MeanAndQuantile<R> = (fn(&R) -> Estimate, fn(&R, f64) -> Estimate);
+
 #[derive(Default)]
 struct Report {
     table: String,
@@ -81,7 +84,7 @@ impl Report {
         trials: Trials,
         mean: f64,
         simulate: impl Fn(Trials) -> R + Sync,
-        of: (fn(&R) -> Estimate, fn(&R, f64) -> Estimate),
+        of: MeanAndQuantile<R>,
     ) -> Vec<Rates> {
         let measures: [Measure<R>; 3] = [
             (&of.0, mean),

@@ -250,7 +250,7 @@ fn printed_by_rustc<'a>(programs: impl Iterator<Item = &'a String>) -> Vec<Strin
 fn check(seeds: &[u64]) {
     let session = |seed: &u64| {
         let (number, numbers, shown, outputs, stale, record) = Default::default();
-        let has_outline = seed % 4 != 0;
+        let has_outline = !seed.is_multiple_of(4);
         let (engine, notebook) = (Rust::new(), Notebook::new(*seed, CELLS, has_outline));
         let mut reader = Reader {
             engine,
