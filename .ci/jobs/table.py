@@ -13,8 +13,8 @@ from job import CORES, ROOT, Job
 from reads import ALL_FILES, OUTPUTS, READS, SHARED, chapter_reads, own_files
 
 FULL = (
-    "api models electives browser book mistakes exercises grading hub slurm proxies stores valgrind spin polars debian "
-    "arm macos lectures other evcxr releases"
+    "api engine models electives browser book mistakes exercises grading hub slurm proxies stores valgrind spin polars "
+    "debian arm macos lectures other evcxr releases"
 )
 
 # For each script: the parts that it runs by default, and those that it runs only by name.
@@ -29,21 +29,23 @@ PARTS = [part for usual, further in SCRIPTS.values() for part in usual + further
 BROWSERS = filter(shutil.which, ["chromium", "chromium-browser", "google-chrome"])
 BROWSER = os.environ.get("PILLARS_BROWSER") or next(BROWSERS, "chromium")
 
-# The test programs of .ci/run that `cargo test` leaves out.
-PROGRAMS = ["differential", "sessions", "generated", "edited", "labs", "daily", "judge", "outlines", "models"]
+# The test programs that `cargo test` leaves out, by their part.
+PROGRAMS = {
+    "run": ["differential", "edited", "labs", "daily", "judge", "outlines", "models"],
+    "engine": ["sessions", "generated"],
+}
 
 CHAPTERS = sorted(it.stem for it in ROOT.glob("notebooks/*.ipynb"))
 
 KERNEL = ("kernel", "clients")
 TEST = "cargo test --locked --no-fail-fast"
-ALL_TESTS = "--lib --bins --test '*'"
-# Any other program is compiled by the first job that runs it, and marked.py audits it then.
-TESTS_OF_RUN = "--lib --bins --tests " + " ".join(f"--test {it}" for it in PROGRAMS)
+# The programs of `cargo test`. Any other is compiled by the first job that runs it, and marked.py audits it then.
+USUAL_TESTS = "--lib --bins --tests"
 POLARS = "--profile quick --package pillars-polars"
 EVCXR = "--package pillars-cli --package pillars-evcxr --features evcxr"
 
 PREPARATIONS = [
-    Job("kernel", None, f"{TEST} --no-run {TESTS_OF_RUN}; install_kernel --no-polars; save_crates debug", cores=CORES),
+    Job("kernel", None, f"{TEST} --no-run {USUAL_TESTS}; install_kernel --no-polars; save_crates debug", cores=CORES),
     Job("clients", None, 'python3 tests/clients/environment.py "$PILLARS_TEST_CLIENTS"'),
     Job("browser", None, 'provide "$PILLARS_BROWSER"', tools=(BROWSER,)),
     # Clippy has cargo compile the dependencies of pillars-polars, but not the models once more.
@@ -62,7 +64,8 @@ ALWAYS = [
     Job("rustfmt", "run", "cargo fmt --all --check"),
     Job("ruff and mypy", "run", "python_lints"),
     Job("eslint and tsc", "run", ".ci/javascript/check"),
-    Job("clippy", "run", f"clippy --tests --benches --examples {ALL_TESTS}", ("kernel",), cores=CORES),
+    # Beside `--tests`, cargo ignores `--test`, so the programs that `cargo test` leaves out need a call of their own.
+    Job("clippy", "run", "clippy --all-targets; clippy --test '*'", ("kernel",), cores=CORES),
     Job(
         "clippy with polars",
         "run",
@@ -75,7 +78,7 @@ COMMANDS = [
     Job(
         "markers",
         "run",
-        f"marked audit {TESTS_OF_RUN}; pytest tests/clients --collect-only -q",
+        f"marked audit {USUAL_TESTS}; pytest tests/clients --collect-only -q",
         KERNEL,
         reads=(*OUTPUTS, "tests", "project", "publishing", "grading"),
     ),
@@ -186,8 +189,10 @@ def test_job(subject: str, part: str, command: str, *groups: str) -> Job:
 
 
 def rust_jobs() -> Iterator[Job]:
-    for program in PROGRAMS:
-        yield replace(test_job(program, "run", f"{TEST} --test {program}"), cores=CORES)
+    for part, programs in PROGRAMS.items():
+        for program in programs:
+            job = test_job(program, part, f"marked audit --test {program}; {TEST} --test {program}")
+            yield replace(job, name=program, cores=CORES)
     for program, parts in IGNORED.items():
         target = f"--lib --package {program.replace('_', '-')}" if "_" in program else f"--test {program}"
         if program == "pillars":

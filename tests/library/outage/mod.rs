@@ -141,6 +141,7 @@ fn a_storm_is_found_on_a_disk_and_inside_an_actor() {
 }
 
 #[test]
+#[ignore = "models: three searches on a store"]
 fn the_store_of_the_guide_has_an_outage() {
     for seed in 1..=3 {
         let search = store(3).find_outage(&half_load(), seed);
@@ -156,6 +157,7 @@ fn the_store_of_the_guide_has_an_outage() {
 }
 
 #[test]
+#[ignore = "models: three searches on a store"]
 fn a_store_with_a_cure_passes() {
     let cures = [
         half_load().capacity(20),
@@ -198,6 +200,7 @@ fn closed_clients_cause_an_outage_only_if_there_are_enough_of_them() {
 }
 
 #[test]
+#[ignore = "models: several searches under load"]
 fn a_throughput_that_stays_down_is_an_outage_although_nothing_fails() {
     let users = Scenario::nodes(1).clients(60).think(100.0).reads(1.0).timeout(500.0);
     for slowdown in [5.0, 8.0] {
@@ -207,6 +210,7 @@ fn a_throughput_that_stays_down_is_an_outage_although_nothing_fails() {
 }
 
 #[test]
+#[ignore = "models: several searches under load"]
 fn a_storm_behind_one_key_of_many_is_an_outage() {
     for keys in [20, 60] {
         // The archive has a load of 0.4, and of 1.6 if each request is sent four times.
@@ -293,6 +297,7 @@ fn the_search_evaluates_no_invariant() {
 }
 
 #[test]
+#[ignore = "models: simulates a flood of retries"]
 fn retries_without_end_do_not_exhaust_the_simulator() {
     let scenario = one_queue(0.5, 30.0).retries(retries(u32::MAX));
     let finder = server().outage_finder(&scenario).kinds(&["pause"]);

@@ -202,6 +202,7 @@ impl Actor for Witness {
 }
 
 #[test]
+#[ignore = "models: fuzzes with and without each kind of fault"]
 fn a_kind_of_fault_occurs_only_if_it_is_switched_on() {
     use FaultKind::*;
     // Several kinds of fault make messages go missing, or arrive late.

@@ -157,6 +157,7 @@ fn passes(checks: u64) {
 }
 
 #[test]
+#[ignore = "models: makes 1,200 runs of each replica"]
 fn a_sound_replica_passes() {
     passes(1);
 }

@@ -265,6 +265,7 @@ impl Actor for TiringJuggler {
 }
 
 #[test]
+#[ignore = "models: fuzzes runs of more than 25,000 steps"]
 fn a_violation_that_lasts_one_step_of_a_long_run_gets_no_tick() {
     let system = System::of(2, |_| TiringJuggler { caught: 0 })
         .invariant("never 25,000", |nodes| {
