@@ -12,7 +12,6 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-import nbformat
 from jupyter_client.manager import start_new_kernel
 
 from book import ROOT, boards
@@ -53,8 +52,8 @@ def printed(client: Any, code: str) -> str:
 
 
 def main(work: Path) -> None:
-    paths, courses = published(sorted(ROOT.glob("notebooks/0[5-7]*.ipynb")))
-    public = PublicFiles.write(courses, work)
+    paths, _ = published(sorted(ROOT.glob("notebooks/0[5-7]*.ipynb")))
+    public = PublicFiles.write([*paths.values()], work)
     print(f"{'board':45} {'MB':>5} {'page, s':>8} {'kernel, s':>10} {'ratio':>6}")
     for notebook in paths.values():
         if not (module := boards.module_of(notebook, public)):
@@ -63,7 +62,7 @@ def main(work: Path) -> None:
         manager, client = start_new_kernel(kernel_name="pillars")
         try:
             printed(client, f":opt 2\n{source}")
-            views = [it.id for it in nbformat.read(notebook, 4).cells if "outputs" in it and boards.is_live_view(it)]
+            views = [it.id for it in public.pages[notebook].cells if it.metadata.pillars.get("plays") == "view"]
             for name, versions in module.versions.items():
                 if name in views:
                     continue

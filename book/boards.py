@@ -15,8 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from pillars_kernel.lectures import references
-from pillars_kernel.lectures.reading import notebook_in
+from pillars_kernel.lectures.program import program
 
 from book import IS_CHECKOUT, ROOT, BookError
 from book.contents import published
@@ -24,9 +23,6 @@ from book.public import PublicFiles, loaded_files
 
 TARGET = "wasm32-unknown-unknown"
 SHIPPED = ROOT / "book/modules"
-# What a saved notebook has in place of a board, and of a live view.
-PLACEHOLDER = "(run this cell to play the adversary)"
-OF_LIVE_VIEW = "(run this cell to disturb the experiment)"
 
 
 @dataclass(frozen=True)
@@ -39,29 +35,18 @@ class NoModule(Exception):
     """Why the boards of a notebook cannot play, in a clause for its readers."""
 
 
-def text_of(output: Any) -> str:
-    return "".join(output.get("data", {}).get("text/plain", ""))
-
-
-def is_placeholder(output: Any) -> bool:
-    return text_of(output) in (PLACEHOLDER, OF_LIVE_VIEW)
-
-
-def is_live_view(cell: Any) -> bool:
-    return OF_LIVE_VIEW in map(text_of, cell.outputs)
-
-
 def module_of(notebook: Path, public: PublicFiles) -> Module | None:
     """The module of a notebook, if it has boards. It is compiled, from public files only, unless shipped or cached."""
-    cells = notebook_in(public.version_of(notebook)).cells
-    boards = [at for at, it in enumerate(cells) if any(map(is_placeholder, it.get("outputs", [])))]
-    if not boards:
+    cells = public.pages[notebook].cells
+    playing = [at for at, it in enumerate(cells) if it.metadata.pillars.get("plays")]
+    if not playing:
         return None
-    code = [(it.get("id"), "".join(it["source"])) for it in cells[: boards[-1] + 1] if it["cell_type"] == "code"]
-    edits = [it["metadata"]["pillars"].get("edits") for it in cells if isinstance(it["metadata"].get("pillars"), dict)]
-    files = [file for _, source in code for file in loaded_files(source, notebook.parent)]
+    boards, above = [cells[at].id for at in playing], cells[: playing[-1] + 1]
+    code = [(it.id, it.source) for it in above if it.cell_type == "code"]
+    edits = [it.metadata.pillars.get("edits") for it in cells]
+    files = loaded_files(above, notebook.parent)
     # An absolute path would lead to the original.
-    names = [name for _, source in code for name in references.loaded(source)]
+    names = [name for it in above for name in it.metadata.pillars.get("loads", [])]
     if not all(map(public.has, files)) or any(map(os.path.isabs, names)):
         raise NoModule("its code loads a file that is not published")
     loaded = [public.version_of(file).read_bytes().hex() for file in files]
@@ -69,7 +54,7 @@ def module_of(notebook: Path, public: PublicFiles) -> Module | None:
     name = f"{hashlib.sha256(made_from.encode()).hexdigest()[:20]}.bin"
     file = SHIPPED / name if (SHIPPED / name).is_file() else cache() / name
     if not file.is_file():
-        compile_boards(notebook, [cells[at]["id"] for at in boards], file, public)
+        compile_boards(notebook, boards, file, public)
     return Module(file, json.loads(file.with_suffix(".json").read_text("utf-8")))
 
 
@@ -136,9 +121,7 @@ def library() -> list[str]:
 
 
 def program_of(notebook: Path, boards: list[str], public: PublicFiles) -> Any:
-    own = os.environ.get("PILLARS_PROGRAM")
-    pillars = [own] if own else ["cargo", "run", "--quiet", "--locked", "--"]
-    command = [*pillars, "export", str(public.version_of(notebook)), f"--boards={','.join(boards)}"]
+    command = [program(), "export", str(public.version_of(notebook)), f"--boards={','.join(boards)}"]
     exported = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     if exported.returncode != 0:
         print(f"{notebook}: WARNING: {exported.stderr.strip().replace(str(public.folder), '')}", file=sys.stderr)
@@ -149,7 +132,7 @@ def program_of(notebook: Path, boards: list[str], public: PublicFiles) -> Any:
 def compile_boards(notebook: Path, boards: list[str], file: Path, public: PublicFiles) -> None:
     if not has_toolchain():
         raise NoModule("this book was built without Rust for WebAssembly")
-    program, dependencies = program_of(notebook, boards, public), library()
+    exported, dependencies = program_of(notebook, boards, public), library()
     with tempfile.TemporaryDirectory(dir=cache()) as work:
         module = Path(work, "boards.wasm")
         options = [
@@ -163,12 +146,12 @@ def compile_boards(notebook: Path, boards: list[str], file: Path, public: Public
         options += ["-Copt-level=s", "-Coverflow-checks", "-Cpanic=abort", "-Cstrip=symbols"]
         # Rust's stack in WebAssembly has 1 MB, and that of a cell 8.
         options += ["-Clink-arg=-zstack-size=8388608", *dependencies]
-        compiled = rust("rustc", *options, "-", given=program["source"])
+        compiled = rust("rustc", *options, "-", given=exported["source"])
         if compiled.returncode != 0:
             first = compiled.stderr.partition("\n")[0]
             print(f"{notebook}: WARNING: its boards do not compile to WebAssembly: {first}", file=sys.stderr)
             raise NoModule("its code needs a kernel")
-        file.with_suffix(".json").write_text(json.dumps(program["boards"]), "utf-8")
+        file.with_suffix(".json").write_text(json.dumps(exported["boards"]), "utf-8")
         # A plain web server compresses nothing by itself.
         module.write_bytes(gzip.compress(module.read_bytes(), mtime=0))
         module.replace(file)
@@ -178,8 +161,8 @@ def main(folder: Path) -> None:
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     with tempfile.TemporaryDirectory() as work:
-        paths, courses = published([ROOT / "notebooks", ROOT / "notebooks/short"])
-        public = PublicFiles.write(courses, Path(work))
+        paths, _ = published([ROOT / "notebooks", ROOT / "notebooks/short"])
+        public = PublicFiles.write([*paths.values()], Path(work))
         for module in filter(None, (module_of(notebook, public) for notebook in paths.values())):
             for file in (module.file, module.file.with_suffix(".json")):
                 shutil.copy(file, folder)

@@ -29,9 +29,9 @@ What is published:
   Otherwise, a page with a diagram loads 2.6 MB of scripts.
 
   In a clone, `python3 book/build.py` is the same command. It installs its tools
-  itself, adds the API reference, and writes to target/book. The workflow
-  book.yml publishes that book on GitHub Pages, once you have chosen GitHub
-  Actions as the source under Settings, Pages.
+  and builds the program itself, adds the API reference, and writes to
+  target/book. The workflow book.yml publishes that book on GitHub Pages, once
+  you have chosen GitHub Actions as the source under Settings, Pages.
 
 What is withheld:
   The pages, downloads, linked files, slides, boards and course.zip are all made
@@ -44,14 +44,19 @@ What is withheld:
   - cells with the tag "private", "solution" or "remove-cell"
   - the code of cells with the tag "remove-input", and the outputs of cells with
     the tag "remove-output"
+  - HTML comments in the prose, and a deck's "### Notes" unless its front matter
+    says "notes: public"
   - your saved moves and answers
+  - the text of a lecture, and its notebook too if the text is withheld
   - hidden files, folders named "drafts", and the files in .pillarsignore
   - folders named "exercises", "solution", "solutions" or "solved", and courses
     for homework
   - any notebook or file with a marker such as BEGIN SOLUTION
   - symbolic links that lead out of the course
 
-  The build names the notebooks and the linked files that it withholds.
+  The build names the notebooks and the linked files that it withholds. It fails
+  if a mark seems to be meant to hide something but would not, or if a text and
+  its notebook disagree (see `pillars accept --help`).
 
 Boards and live views:
   The code of a board, from play(), is compiled to WebAssembly, loaded on the
@@ -134,15 +139,21 @@ def build(asked: argparse.Namespace) -> None:
         python = str(tools.install())
         os.execv(python, [python, __file__, *sys.argv[1:]])
 
-    from book import contents  # needs the packages of the environment
+    # These need the packages of the environment.
+    from pillars_kernel.lectures import program
+
+    from book import contents
+
+    if IS_CHECKOUT and "PILLARS_PROGRAM" not in os.environ and program.can_build():
+        os.environ["PILLARS_PROGRAM"] = program.built()
 
     if asked.list:
         if asked.notebooks:
-            print(*contents.published(asked.notebooks)[0], sep="\n")
+            print(*contents.published(asked.notebooks, is_complete=True)[0], sep="\n")
         else:
-            print(*(page.source for page in contents.book(None, [], None, has_guides=False)[0].notebooks), sep="\n")
+            print(*(page.source for page in contents.book(None, [], None, has_guides=False).notebooks), sep="\n")
         return
-    book, courses = contents.book(asked.title, asked.notebooks, asked.repository, has_guides=not asked.no_guides)
+    book = contents.book(asked.title, asked.notebooks, asked.repository, has_guides=not asked.no_guides)
     book.has_slides = asked.slides
     book.has_api = bool(asked.api) or (IS_CHECKOUT and not asked.no_api and not asked.no_guides)
     output.check(asked.output)
@@ -153,7 +164,7 @@ def build(asked: argparse.Namespace) -> None:
 
     api = (asked.api or tools.document_api()) if book.has_api else None
     with tempfile.TemporaryDirectory(prefix="book-") as work:
-        output.replace(asked.output, website.make(book, courses, api, Path(work).resolve()))
+        output.replace(asked.output, website.make(book, api, Path(work).resolve()))
     print(f"The book is ready: open {asked.output / 'index.html'}")
 
 

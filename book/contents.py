@@ -5,8 +5,7 @@ import sys
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from pillars_kernel.lectures.course import Course, course_of
-from pillars_kernel.lectures.public_course import PublicCourse, public_courses
+from pillars_kernel.lectures.program import ask
 
 from book import ROOT, BookError
 
@@ -29,6 +28,21 @@ class Page:
 class Part:
     title: str
     pages: list[Page] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Course:
+    """A lecturer's course from `pillars new`, as its README describes it."""
+
+    folder: Path
+    title: str
+    lecturer: str
+    text: str  # without its title, its comments and its private notes
+    warning: str | None
+
+    @property
+    def readme(self) -> Path:
+        return self.folder / "README.md"
 
 
 @dataclass
@@ -54,10 +68,7 @@ class Book:
         return {page.name: page for page in [*self.notebooks, *self.guides]}
 
 
-def book(
-    title: str | None, chosen: list[Path], repository: str | None, has_guides: bool
-) -> tuple[Book, list[PublicCourse]]:
-    """The book, and the public versions of the courses that its notebooks belong to."""
+def book(title: str | None, chosen: list[Path], repository: str | None, has_guides: bool) -> Book:
     if title is not None and not title.strip():
         raise BookError("the title is empty: give --title some words")
     if repository is not None and not re.match(r"https?://\S+\Z", repository):
@@ -65,7 +76,7 @@ def book(
 
     parts = course((ROOT / "docs/chapters.md").read_text("utf-8"))
     ours = [page for part in parts for page in part.pages]
-    paths, courses = published(chosen or [page.source for page in ours])
+    paths, own = published(chosen or [page.source for page in ours])
     files = list(dict.fromkeys(paths.values()))
     if chosen:
         parts = [Part("Chapters", renamed(selection(files, ours)))]
@@ -74,10 +85,10 @@ def book(
             Part(part.title, pages) for part in parts if (pages := [it for it in part.pages if it.source in files])
         ]
 
-    own = next(filter(None, map(course_of, files)), None) if chosen and not has_guides else None
+    own = own if chosen and not has_guides else None
     title = title or (own.title if own else "Pillars")
     guides = manual((ROOT / "README.md").read_text("utf-8")) if has_guides else []
-    return Book(" ".join(title.split()), parts, guides, repository, course=own), courses
+    return Book(" ".join(title.split()), parts, guides, repository, course=own)
 
 
 def course(table: str) -> list[Part]:
@@ -113,17 +124,15 @@ def manual(readme: str) -> list[Part]:
     return [*parts, others]
 
 
-def published(chosen: list[Path]) -> tuple[dict[Path, Path], list[PublicCourse]]:
-    """The absolute path of each chosen notebook that is public, and their courses. The others are named."""
-    found = public_courses([file for path in chosen for file in notebooks_in(path)])
-    paths = {file: path for file, (path, course) in found.items() if path in course.notebooks}
-    left_out = [f"{it} is left out: {course.reasons[path]}" for it, (path, course) in found.items() if it not in paths]
-    if not paths:
-        raise BookError(f"no notebook can be published, and {left_out[0]}")
+def published(chosen: list[Path], is_complete: bool = False) -> tuple[dict[Path, Path], Course | None]:
+    """The absolute path of each chosen notebook that is public, and their course. The others are named.
 
-    for sentence in left_out:
+    A list that `is_complete` lacks no lecture of the course whose text has never been accepted."""
+    found = ask(form="list", paths=chosen, is_complete=is_complete)
+    for sentence in found["left_out"]:
         print(sentence, file=sys.stderr)
-    return paths, list(dict.fromkeys(course for _, course in found.values()))
+    own = found["course"] and Course(**found["course"] | {"folder": Path(found["course"]["folder"])})
+    return {Path(given): Path(path) for given, path in found["notebooks"]}, own
 
 
 def selection(files: list[Path], known: list[Page]) -> list[Page]:
@@ -154,13 +163,3 @@ def renamed(pages: list[Page]) -> list[Page]:
             taken.add(name.lower())
             named.append(replace(page, name=name))
     return named
-
-
-def notebooks_in(path: Path) -> list[Path]:
-    if not path.exists():
-        raise BookError(f"{path} does not exist: name notebooks, or folders of them")
-    if not path.is_dir():
-        return [path]
-    if not (found := sorted(path.glob("[!.]*.ipynb"))):
-        raise BookError(f"{path} has no notebooks: name the folder that they are in")
-    return found

@@ -6,19 +6,15 @@ import re
 from typing import Any
 
 import jinja2
-from pillars_kernel.lectures.edits import record_of
 
 from book import ROOT
 
 TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(ROOT / "book/templates"), autoescape=True)
 
 
-def page(edit: Any, notebook: Any, records: list[Any], title: str, back: str) -> str | None:
-    """The page with both versions of the code and of its outputs, if those are saved. `back` leads to the chapter."""
-    record = record_of(edit, records)
-    if record is None:
-        return None
-    cells = {cell.get("id"): cell for cell in notebook.cells}
+def page(edit: Any, record: Any, parts: list[Any], title: str, back: str) -> str:
+    """The page with both versions of the code and of its outputs. `back` leads to the chapter."""
+    cells = {part.get("id"): part for part in parts}
     before = cells[edit["cell"]].source
     codes = excerpts(before.splitlines(), before.replace(edit["old"], edit["new"]).splitlines())
     pairs = [(cells[it["id"]].outputs, it["outputs"]) for it in record["cells"]]

@@ -1,19 +1,19 @@
 """A Sphinx extension that turns links between files, as Jupyter and GitHub follow them, into links between pages."""
 
+import base64
 import os
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote, unquote, urlsplit
 
 from docutils import nodes
-from pillars_kernel.lectures.public_course import joined
-from pillars_kernel.lectures.public_file import Withheld, public_content
-from pillars_kernel.lectures.withheld import NOTEBOOKS, why_withheld
+from pillars_kernel.lectures.program import ask
 from sphinx.util import logging
 from sphinx.util.osutil import relative_uri
 
 from book import IS_CHECKOUT, ROOT
 from book.contents import ARCHIVE, Book
+from book.public import joined
 
 log = logging.getLogger(__name__)
 
@@ -124,12 +124,10 @@ def source_of_pillars(file: Path) -> bytes | None:
     """A file to which our manual links. The tests have the solutions of the exercises."""
     if not file.is_file() or file.is_relative_to(ROOT / "tests"):
         return None
-    if not file.is_relative_to(ROOT / NOTEBOOKS):
+    if not file.is_relative_to(ROOT / "notebooks"):
         return file.read_bytes()
-    try:
-        return None if why_withheld(file, ROOT) else public_content(file)
-    except Withheld:
-        return None
+    content = ask(form="file", path=file, root=ROOT)
+    return None if content is None else base64.b64decode(content)
 
 
 def is_ours(book: Book, name: str) -> bool:

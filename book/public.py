@@ -1,33 +1,37 @@
-"""The public version of the book's notebooks and files, written into a folder. The book reads them only from there."""
+"""The public version of the book's notebooks and files, which the program writes into a folder.
 
+The book reads them only from there. src/lecture/rendition/book.rs describes a page."""
+
+import os
 import sys
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
-from pillars_kernel.lectures import references
-from pillars_kernel.lectures.public_course import PublicCourse, joined
+from nbformat import from_dict
+from pillars_kernel.lectures.program import ask
 
 
 @dataclass(frozen=True, eq=False)
 class PublicFiles:
     # Below this folder, each public file has the whole path of its original.
     folder: Path
-    # Why a file is withheld, by the path of the original.
+    # These two are looked up by the path of the original.
+    pages: dict[Path, Any]
     reasons: dict[Path, str]
     # The originals of the pictures and decks that the exporter of slides may read.
-    sources: frozenset[Path]
+    sources: list[str]
+    # What the lecturer should know about her course's archive.
+    remarks: list[str]
 
     @staticmethod
-    def write(courses: list[PublicCourse], folder: Path) -> "PublicFiles":
-        reasons = {file: reason for course in courses for file, reason in course.reasons.items()}
-        public = PublicFiles(folder, reasons, frozenset().union(*(course.sources() for course in courses)))
-        for course in courses:
-            for warning in course.warnings:
-                print(warning, file=sys.stderr)
-            for file, content in course.files.items():
-                public.version_of(file).parent.mkdir(parents=True, exist_ok=True)
-                public.version_of(file).write_bytes(content)
-        return public
+    def write(notebooks: list[Path], folder: Path, **archive: Path) -> "PublicFiles":
+        site = ask(form="site", paths=notebooks, folder=folder, **archive)
+        for warning in site["warnings"]:
+            print(warning, file=sys.stderr)
+        pages = {Path(file): from_dict(page) for file, page in site["pages"].items()}
+        reasons = {Path(file): reason for file, reason in site["reasons"].items()}
+        return PublicFiles(folder, pages, reasons, site["sources"], site["remarks"])
 
     def version_of(self, original: Path) -> Path:
         return self.folder / original.relative_to(original.anchor)
@@ -39,6 +43,11 @@ class PublicFiles:
         return self.reasons.get(original, "only the files of the course are published")
 
 
-def loaded_files(code: str, folder: Path) -> list[Path]:
-    """The files that the `:load` lines of this code name."""
-    return sorted({joined(folder, name) for name in references.loaded(code)})
+def joined(folder: Path, name: str) -> Path:
+    """Follows `..` as a browser does, whatever the links on the way."""
+    return Path(os.path.normpath(folder / name))
+
+
+def loaded_files(cells: list[Any], folder: Path) -> list[Path]:
+    """The files that the `:load` lines of these cells name."""
+    return sorted({joined(folder, name) for cell in cells for name in cell.metadata.pillars.get("loads", [])})

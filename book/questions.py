@@ -8,7 +8,9 @@ from book import BookError
 
 
 def form(questions: list[Any], place: str) -> str:
-    """`place` names the cell in a message. Without scripts the form is hidden, and the folded answers remain."""
+    """The form as Markdown. Without scripts it is hidden, and the folded answers remain.
+
+    `place` names the cell in a message."""
     fields = []
     for question in questions:
         if not is_sound(question):
@@ -32,12 +34,13 @@ def is_sound(question: Any) -> bool:
 
 def choice(question: Any) -> str:
     name = html.escape(str(question.get("name", "Your prediction")))
+    # Between empty lines the choices are Markdown, so their formulas are typeset.
     options = "".join(
-        f'<label><input type="radio" name="{name}" value="{at}"> {html.escape(str(text))}</label>'
-        for at, text in enumerate(question["choices"])
+        f'<label><input type="radio" name="{name}" value="{at}"> {text}</label>'
+        for at, text in enumerate(question["shown"])
     )
     right = question["choices"].index(question["answer"])
-    return f'<fieldset data-answer="{right}"><legend>{name}</legend>{options}<output></output></fieldset>'
+    return f'<fieldset data-answer="{right}"><legend>{name}</legend>\n\n{options}\n\n<div><output></output></div></fieldset>'
 
 
 def number(question: Any) -> str:

@@ -5,6 +5,7 @@ import logging
 import re
 from typing import Any
 
+import nbformat
 from pillars_kernel.lectures.exporters import Slides
 
 from book.links import address_of, is_relative
@@ -25,8 +26,11 @@ def write(app: Any, error: Exception | None) -> None:
     log.handlers, log.propagate = [logging.StreamHandler()], False
     exporter = Slides(log=log)
     for page in app.config.book.notebooks:
-        resources = {"course": None if page.label else app.config.book.course, "public": app.config.public.sources}
-        slides, _ = exporter.from_filename(str(page.source), resources)
+        request = {"is_for_site": True, "published": app.config.public.sources}
+        if app.config.book.course and not page.label:
+            request["course"] = app.config.book.course.folder
+        resources = {"metadata": {"name": page.source.stem, "path": str(page.source.parent)}, "request": request}
+        slides, _ = exporter.from_notebook_node(nbformat.reads(page.source.read_bytes(), 4), resources)
         (app.outdir / f"{page.name}.slides.html").write_text(with_links_of_book(app, page.name, slides), "utf-8")
 
 

@@ -1,21 +1,19 @@
 """Writes what Sphinx reads: a copy of each page, and the first page with the table of contents."""
 
+import copy
 import html
 import json
 import re
 import shutil
 import sys
+from itertools import groupby
 from pathlib import Path
 from typing import Any
 
 import jinja2
 import nbformat
-from pillars_kernel.lectures.portable import with_prices
-from pillars_kernel.lectures.private import tags_of
-from pillars_kernel.lectures.ties import with_numbers
 
-from book import ROOT, BookError, first_page
-from book.boards import is_placeholder
+from book import ROOT, BookError, first_page, questions
 from book.contents import Book, Page
 from book.public import PublicFiles
 
@@ -25,17 +23,26 @@ INTRODUCTION = "introduction.txt"
 SHOWN = ROOT / "notebooks/06-cap.ipynb"
 SHOWN_CELLS = {"book-first-view": "live-cap", "book-first-board": "board-stale"}
 
+FOLDS = {
+    "result": '<details class="pillars-fold book-result"><summary>The result</summary>',
+    "answer": '<details class="pillars-fold book-answer"><summary>The answer <small>and the discussion</small></summary>',
+}
+CODE_OF_FORM = '<details class="book-code"><summary>The same in a notebook</summary>'
+NEEDS_KERNEL = '<p class="book-note">This exercise is checked by a kernel: <a href="#run-it">run the notebook</a>.</p>'
+# additions.py replaces this by the switches of the part with that index.
+SWITCHES = '<div data-switches="{}"></div>'
+
 
 def write(book: Book, public: PublicFiles, folder: Path) -> None:
     titles = {}
     for page in book.pages.values():
-        copy = folder / page.name
-        copy.parent.mkdir(parents=True, exist_ok=True)
+        file = folder / page.name
+        file.parent.mkdir(parents=True, exist_ok=True)
         if page in book.guides:
-            shutil.copy(page.source, f"{copy}.md")
+            shutil.copy(page.source, f"{file}.md")
         else:
             notebook, titles[page.name] = prepared(page, public)
-            Path(f"{copy}.ipynb").write_text(json.dumps(notebook), "utf-8")
+            Path(f"{file}.ipynb").write_text(json.dumps(notebook), "utf-8")
     templates = jinja2.Environment(loader=jinja2.FileSystemLoader(ROOT / "book/templates"), trim_blocks=True)
     templates.filters["literal"] = literal
     values = {"book": book, "titles": titles, "shown": shown_chapter(book, public), "commands": first_commands()}
@@ -58,73 +65,80 @@ def literal(text: str) -> str:
     return re.sub(r"([!-/:-@\[-`{-~])", r"\\\1", text)
 
 
-def read(page: Page, public: PublicFiles) -> Any:
-    """The public version of the page's notebook."""
-    file = public.version_of(page.source)
-    try:
-        notebook = nbformat.reads(file.read_text("utf-8"), 4, capture_validation_error=(errors := {}))
-    except (ValueError, AttributeError, KeyError, TypeError, nbformat.ValidationError) as error:
-        errors = {"ValidationError": error}
-    if errors:
-        reason = str(errors["ValidationError"]).partition("\n")[0][:100]
-        raise BookError(f"{page.source} is not a valid notebook ({reason}): save it again in JupyterLab")
-    return notebook
-
-
 def prepared(page: Page, public: PublicFiles) -> tuple[Any, str]:
-    """The notebook with an anchor for each cell and with the tags that folds.py reads, and its title in Markdown."""
-
-    def warn(sentence: str) -> None:
+    """The notebook with an anchor for each cell, its folds and its forms, and its title in Markdown."""
+    made = public.pages[page.source]
+    for sentence in made.warnings:
         print(f"{page.source}: WARNING: {sentence}", file=sys.stderr)
 
-    notebook = read(page, public)
-    notebook.cells = with_prices(with_numbers(notebook.cells, warn))
-    first = next((cell.source for cell in notebook.cells if cell.cell_type == "markdown"), "")
-    heading = re.match(r"\s*# +(.+)", first)
-    title = heading[1] if heading else literal(page.source.stem)
-    cells = [] if heading else [text_cell(f"# {title}")]
-    for cell in notebook.cells:
-        cells.append(text_cell(f'<div id="cell-id={html.escape(cell.id)}"></div>'))
-        if "notebook-only" in cell.metadata.get("tags", []):
-            continue
-        if cell.cell_type == "code":
-            prepare_code(cell)
-        for name, data in cell.pop("attachments", {}).items():
-            for kind, content in data.items():
-                cell.source = cell.source.replace(f"attachment:{name}", f"data:{kind};base64,{content}")
-        cells.append(cell)
+    title = made.title or literal(page.source.stem)
+    cells = [] if made.title else [text_cell(f"# {title}")]
+    for fold, parts in groupby(enumerate(made.cells), lambda it: it[1].metadata.pillars.fold):
+        shown = [cell for at, part in parts for cell in with_additions(page, at, part)]
+        if fold and (inside := [at for at, cell in enumerate(shown) if "is_anchor" not in cell.metadata]):
+            shown.insert(inside[0], text_cell(FOLDS[fold]))
+            shown.append(text_cell("</details>"))
+        cells += shown
+
     for number, cell in enumerate(cells):
         cell.id = str(number)
-    language = notebook.metadata.get("language_info", {"name": "rust"})
-    notebook.update(cells=cells, metadata={"language_info": language}, nbformat_minor=5)
+    metadata = {"language_info": made.language or {"name": "rust"}}
+    notebook = {"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5}
+    if error := next(nbformat.validator.iter_validate(notebook), None):
+        reason = str(error).partition("\n")[0][:100]
+        raise BookError(f"{page.source} is not a valid notebook ({reason}): save it again in JupyterLab")
     return notebook, title
 
 
-def text_cell(source: str) -> Any:
-    return nbformat.NotebookNode(cell_type="markdown", metadata={}, source=source)
+def with_additions(page: Page, at: int, part: Any) -> list[Any]:
+    """The cells for one part: its anchor, the part itself, and what a reader can do there."""
+    own, cell = part.metadata.pillars, copy.deepcopy(part)
+    anchor = [text_cell(f'<div id="cell-id={html.escape(part.id)}"></div>', is_anchor=True)] if "id" in part else []
+    if "notebook-only" in part.metadata.get("tags", []):
+        return anchor
+
+    for name, data in cell.pop("attachments", {}).items():
+        for kind, content in data.items():
+            cell.source = cell.source.replace(f"attachment:{name}", f"data:{kind};base64,{content}")
+    if own.role == "answer" and not own.fold:
+        cell.source = cell.source.replace("<details>", '<details class="pillars-fold book-answer">', 1)
+
+    place = f"{page.source}, cell {part.get('id', at + 1)},"
+    form = [text_cell(questions.form(own.questions, place))] if own.get("questions") else []
+    switches = [text_cell(SWITCHES.format(at))] if own.switches else []
+    if cell.cell_type != "code":
+        return [*anchor, cell, *form, *switches]
+
+    prepare_code(cell)
+    if form:
+        return [*anchor, *form, text_cell(CODE_OF_FORM), cell, text_cell("</details>"), *switches]
+    return [*anchor, *[text_cell(NEEDS_KERNEL)] * (own.role == "exercise"), cell, *switches]
+
+
+def text_cell(source: str, **metadata: bool) -> Any:
+    return nbformat.NotebookNode(cell_type="markdown", metadata=metadata, source=source)
 
 
 def prepare_code(cell: Any) -> None:
     """Jupyter's flags and MyST's tags both become tags of the book, so that nothing is folded twice."""
-    tags, flags = tags_of(cell), cell.metadata.get("jupyter", {})
+    tags, flags = set(cell.metadata.get("tags", [])), cell.metadata.get("jupyter", {})
     if flags.get("outputs_hidden") or tags & {"hide-output", "hide-cell"}:
         tags.add("result")
+    if cell.metadata.pillars.fold == "result":
+        tags.discard("result")
     if flags.get("source_hidden") or "hide-input" in tags or ("look" in tags and cell.outputs):
         tags.add("folded")
     if "remove-input" in tags:
         # MyST-NB skips a cell without code. It does not show this line either.
         cell.source = "// removed"
     cell.metadata = {"tags": sorted(tags - {"hide-input", "hide-output", "hide-cell"})}
-    cell.outputs = [output for output in cell.outputs if not is_placeholder(output)]
     for data in (output.data for output in cell.outputs if "data" in output):
         if "text/vnd.mermaid" in data:
             data["text/markdown"] = f"```mermaid\n{data['text/vnd.mermaid']}\n```"
-        # Controls that need a kernel; the figure is there without them.
-        data.pop("application/vnd.jupyter.widget-view+json", None)
 
 
 def shown_chapter(book: Book, public: PublicFiles) -> Page | None:
     page = next((page for page in book.notebooks if page.source == SHOWN), None) if book.guides else None
-    if page and (missing := set(SHOWN_CELLS.values()) - {cell.id for cell in read(page, public).cells}):
+    if page and (missing := set(SHOWN_CELLS.values()) - {part.get("id") for part in public.pages[SHOWN].cells}):
         raise BookError(f"{SHOWN} lacks the cell {min(missing)} for the first page: name another in {__file__}")
     return page

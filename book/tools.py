@@ -1,4 +1,4 @@
-"""The tools that build a book: rustdoc, and Sphinx for a clone in which the program has not been compiled."""
+"""The tools that build a book: rustdoc, and Sphinx for `python3 book/build.py`."""
 
 import os
 import shutil
@@ -17,9 +17,7 @@ PARTS = ["charts", "core", "history", "protocol", "stores", "work", "state", "tr
 
 
 def install() -> Path:
-    """Makes the environment, unless it has these versions already, and returns its Python.
-
-    This lets `python3 book/build.py` work without Rust. `pillars book` brings the tools itself."""
+    """Makes the environment, unless it has these versions already, and returns its Python."""
     if sys.version_info < (3, 11):
         raise BookError("Sphinx needs Python 3.11 or newer: use a newer Python")
     requirements, lock = ROOT / "book/requirements.txt", LECTURES / "package-lock.json"

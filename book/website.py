@@ -8,9 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from docutils import nodes
-from pillars_kernel.lectures.course_archive import write_archive
 from pillars_kernel.lectures.places import templates
-from pillars_kernel.lectures.public_course import PublicCourse
 from sphinx.application import Sphinx
 from sphinx.util.console import nocolor
 from sphinx.util.docutils import docutils_namespace, patch_docutils
@@ -51,10 +49,12 @@ SETTINGS = {
 }
 
 
-def make(book: Book, courses: list[PublicCourse], documented: Path | None, work: Path) -> Path:
+def make(book: Book, documented: Path | None, work: Path) -> Path:
     """Builds the site below `work`, and returns its folder."""
     written, site, warnings = work / "sources", work / "site", io.StringIO()
-    public = PublicFiles.write(courses, work / "public")
+    site.mkdir()
+    archive = {"archive_of": book.course.folder, "archive": site / ARCHIVE} if book.course else {}
+    public = PublicFiles.write([page.source for page in book.notebooks], work / "public", **archive)
     sources.write(book, public, written)
     titles = {"project": book.title, "html_title": html.escape(book.title)}
     settings = {**SETTINGS, **titles, "book": book, "public": public}
@@ -66,11 +66,8 @@ def make(book: Book, courses: list[PublicCourse], documented: Path | None, work:
     for line in dict.fromkeys(place.sub(lambda it: origin(book, it[1]), warnings.getvalue()).splitlines()):
         print(line, file=sys.stderr)
 
-    if book.course:
-        own = next(course for course in courses if course.root == book.course.folder)
-        write_archive(own, site / ARCHIVE)
-        for remark in own.remarks():
-            print(remark, file=sys.stderr)
+    for remark in public.remarks:
+        print(remark, file=sys.stderr)
     if documented:
         api.copy(documented, site / "api")
     (site / ".nojekyll").touch()  # or GitHub Pages would leave out _static when it publishes a branch

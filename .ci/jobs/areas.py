@@ -20,7 +20,7 @@ AREAS: dict[str, tuple[str, ...]] = {
         "src/cli/setup/chapters.sha256",
     ),
     # The list of the book's packages is compiled into the program.
-    "program": ("src/cli/*", "book/requirements.txt"),
+    "program": ("src/cli/*", "src/lecture/*", "book/requirements.txt"),
     "publishing": ("src/python/*", "wheel/*", "book/*", "notebooks/lectures/*", "pyproject.toml", "LICENSE"),
     "grading": ("notebooks/exercises/*",),
     "project": ("notebooks/store/*", "notebooks/labs/*", "tests/labs/*"),
@@ -38,6 +38,7 @@ AREAS: dict[str, tuple[str, ...]] = {
         "tests/clients/systems/*",
         "tests/daily.rs",
         "tests/kernel/*",
+        "tests/lecture/*",
         "tests/library/*",
         "tests/models/*",
         "tests/notebooks/*",

@@ -16,8 +16,6 @@ CELLS: Reads = ("kernel", "models", "library", "program")
 OUTPUTS: Reads = (*CELLS, "players")
 
 SHARED: Reads = ("notebooks/shared/*", "notebooks/data/*")
-# `pillars check` runs this code for the slides and the numbers in the prose.
-CHECKS: Reads = ("src/python/pillars_kernel/*",)
 
 GRADING: Reads = (*OUTPUTS, "grading", "project", "publishing", *SHARED)
 LECTURES: Reads = (*OUTPUTS, "publishing", "chapters", "project", "docs/chapters.md")
@@ -29,12 +27,12 @@ READS: dict[str, Reads] = {
     # Rust
     **dict.fromkeys(["control", "intelligence", "state", "stores", "truth", "work"], MODEL_TESTS),
     **dict.fromkeys(["edited", "generated", "judge", "outlines", "prebuilt", "sessions"], KERNEL_TESTS),
-    "daily": (*OUTPUTS, "tests/daily.rs", "notebooks/00-*", "notebooks/slides/00-*", *CHECKS),
+    "daily": (*OUTPUTS, "tests/daily.rs", "notebooks/00-*", "notebooks/slides/00-*"),
     "differential": (*KERNEL_TESTS, "docs/reference.md"),
-    "labs": (*OUTPUTS, "project", *CHECKS),
+    "labs": (*OUTPUTS, "project"),
     "library": (*OUTPUTS, "tests/library/*", "tests/models/*"),
     "models": (*MODEL_TESTS, "library", "notebooks/08d-*"),
-    "notebooks": (*OUTPUTS, "project", "grading", "chapters", *CHECKS, "tests/notebooks/*"),
+    "notebooks": (*OUTPUTS, "project", "grading", "chapters", "tests/notebooks/*"),
     "pillars_engine": (*OUTPUTS, "tests/platforms/*", "notebooks/05-*", *SHARED),
     "platforms": (*OUTPUTS, "tests/platforms/*", "tests/clients/kernel/*", "notebooks/0[156]-*", *SHARED),
     "release": (*OUTPUTS, "publishing", "tests/release/*", "notebooks/00-*", "CHANGELOG.md"),
@@ -76,7 +74,7 @@ READS: dict[str, Reads] = {
     **dict.fromkeys(["test_boards", "test_settings"], (*OUTPUTS, "notebooks/[0-9]*", *SHARED)),
     **dict.fromkeys(["test_front_ends", "test_played"], OUTPUTS),
     **dict.fromkeys(["test_crate_effects", "test_sockets"], OUTPUTS),
-    "test_saved_moves": (*OUTPUTS, *CHECKS),
+    "test_saved_moves": OUTPUTS,
     "test_judges": (*OUTPUTS, "notebooks/0[567]*", *SHARED, "tests/notebooks/solutions/*"),
     "test_doubts": (*OUTPUTS, "docs/experiments.md"),
     "test_provenance": OUTPUTS,
@@ -87,14 +85,12 @@ READS: dict[str, Reads] = {
     "test_parameters": (*OUTPUTS, "publishing"),
     "test_polars": (*OUTPUTS, "docs/reference.md", *SHARED),
     # tests/clients/publishing
-    **dict.fromkeys(
-        ["test_deck_files", "test_deck_sizes", "test_decks", "test_handout", "test_private_notes", "test_slides"],
-        LECTURES,
-    ),
-    **dict.fromkeys(["test_outdated_slides", "test_text_lectures", "test_ties"], LECTURES),
+    **dict.fromkeys(["test_deck_sizes", "test_handout", "test_slides"], LECTURES),
+    "test_first_page": ("publishing",),
+    "test_quarto": (*OUTPUTS, "docs/lectures.md"),
+    "test_text_lectures": OUTPUTS,
     **dict.fromkeys(["test_book", "test_book_touch", "test_lecturer", "test_tools", "test_wheel"], PRODUCT),
     **dict.fromkeys(["test_course_site", "test_secrets"], PRODUCT),
-    **dict.fromkeys(["test_course_archive", "test_title_slides"], (*LECTURES, *SHARED)),
     "test_earlier_copies": (*LECTURES, *SHARED, "tests/release/stored/*"),
     "test_short_lectures": (*OUTPUTS, "publishing", "notebooks/short/*", "docs/lectures.md", *SHARED),
     "test_update": (*LECTURES, *SHARED),
@@ -143,7 +139,7 @@ def chapter_files(chapter: str) -> Reads:
 def chapter_reads(subject: str, part: str, chapter: str) -> Reads:
     """For the test of one chapter. `subject` is a file in tests/clients/chapters, or `mistakes`."""
     further = {
-        ("test_outputs", "run"): (f"notebooks/slides/{chapter}.md", f"notebooks/broken/{chapter}.json", *CHECKS),
+        ("test_outputs", "run"): (f"notebooks/slides/{chapter}.md", f"notebooks/broken/{chapter}.json"),
         ("test_outputs", "book"): (f"notebooks/broken/{chapter}.json",),
         ("test_instructions", "exercises"): ("notebooks/broken/*",),
         ("test_solved", "exercises"): (f"tests/notebooks/solutions/{chapter}.txt",),

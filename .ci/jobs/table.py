@@ -14,7 +14,7 @@ from reads import ALL_FILES, OUTPUTS, READS, SHARED, chapter_reads, own_files
 
 FULL = (
     "api engine models electives browser book mistakes exercises grading hub slurm proxies stores valgrind spin polars "
-    "debian arm macos lectures other evcxr releases"
+    "debian arm macos lectures quarto other evcxr releases"
 )
 
 # For each script: the parts that it runs by default, and those that it runs only by name.
@@ -161,6 +161,7 @@ PREFIXES = {
     "evcxr": "stock_evcxr; ",
     "hub": "with_own_mounts ",
     "macos": "macos_rust; ",
+    "quarto": "with_quarto; ",
     "stores": "with_stores ",
     "test_book_touch": "web_rust; ",
     "test_secrets": "web_rust; ",

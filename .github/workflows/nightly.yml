@@ -30,7 +30,7 @@ jobs:
       - name: Install the programs that the tests start
         run: sudo apt-get update && sudo apt-get install --yes valgrind spin slurmctld slurmd slurm-client munge nginx haproxy memcached poppler-utils fonts-liberation
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/full --fresh api engine models electives browser book lectures mistakes exercises grading slurm proxies stores valgrind spin polars macos other evcxr releases
+      - run: .ci/full --fresh api engine models electives browser book lectures quarto mistakes exercises grading slurm proxies stores valgrind spin polars macos other evcxr releases
   run:
     runs-on: ubuntu-latest
     timeout-minutes: 90

@@ -2,29 +2,8 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
+use pillars_lecture::document::{self, Document};
 use std::path::Path;
-
-/// The program's macro for messages, which `document.rs` uses.
-macro_rules! told {
-    ($($any:tt)*) => { eprintln!($($any)*) };
-}
-
-#[allow(dead_code, reason = "the program's own file")]
-#[path = "../../src/cli/notebook/document.rs"]
-mod document;
-#[allow(dead_code, reason = "the program's own file")]
-#[path = "../../src/cli/files.rs"]
-mod files;
-#[allow(dead_code, reason = "the program's own file")]
-#[path = "../../src/cli/notebook/python.rs"]
-mod python;
-mod setup {
-    pub mod kernel_spec {
-        pub const DEFAULT_NAME: &str = "pillars";
-    }
-}
-
-use document::Document;
 
 fuzz_target!(|data: &[u8]| {
     let Ok(text) = std::str::from_utf8(data) else { return };
@@ -42,9 +21,9 @@ fuzz_target!(|data: &[u8]| {
         document::cell_name(at, cell);
         document::has_tag(cell, "parameters");
     }
-    let Ok(bytes) = document.bytes() else { panic!("it was read and cannot be written") };
+    let bytes = document.bytes();
     let Ok(text) = String::from_utf8(bytes.clone()) else { panic!("it is not written as text") };
-    match Document::parse(path, &text).and_then(|again| again.bytes()) {
+    match Document::parse(path, &text).map(|again| again.bytes()) {
         Ok(again) => assert!(again == bytes, "written twice it is another"),
         Err(error) => panic!("what was written cannot be read: {error:#}"),
     }

@@ -1,7 +1,7 @@
 //! Reads what a lecturer hands to her students: from her course's folder, from its archive, or from the unpacked archive.
 //!
-//! `course_archive.py` in `src/python/pillars_kernel/lectures` chooses the files and writes the archive. An archive comes from
-//! the web, so nothing in it is believed before it has been checked.
+//! [`writing`] makes the archive from the public version of the course. A student's archive comes from the web,
+//! so nothing in it is believed before it has been checked.
 
 mod contents;
 mod edition;
@@ -10,21 +10,20 @@ mod packed;
 #[cfg(test)]
 mod tests;
 mod unpacked;
+mod writing;
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use anyhow::{Context as _, Result, anyhow, bail};
-use base64::Engine as _;
-use base64::prelude::BASE64_STANDARD;
-use serde_json::Value;
+use anyhow::{Result, anyhow, bail};
+use pillars_lecture::course::{MANIFEST, NOTEBOOKS, PublicCourse};
 
-use crate::notebook::{lectures, pair};
 use contents::{Contents, Limits};
-pub use edition::Edition;
+pub use edition::{Edition, ID};
+pub use writing::archive;
 
-/// `course_archive.py` has the same limits, so that the lecturer is the first to learn that her course is too large.
+/// These also hold when the archive is written, so that the lecturer is the first to learn that her course is too large.
 const LIMITS: Limits = Limits { files: 5_000, packed: 100_000_000, unpacked: 250_000_000 };
 
 #[derive(Debug, PartialEq)]
@@ -54,24 +53,23 @@ fn read_within(source: &Path, limits: Limits) -> Result<Course> {
     } else if let Some(folder) = unpacked::find(source) {
         unpacked::read(&folder, &mut contents)?;
     } else {
-        read_course(source, &mut contents)?;
+        return read_course(source, limits);
     }
     Ok(Course { edition: contents.edition.clone(), files: contents.into_files() })
 }
 
-/// Reads the lecturer's own folder, and says which of her files are left out.
-fn read_course(folder: &Path, contents: &mut Contents) -> Result<()> {
-    let answer: Value = lectures::ask("course_archive", &[folder.as_os_str()], &[])?;
-    for (name, encoded) in answer["files"].as_object().context("Python has named no files")? {
-        let content = BASE64_STANDARD.decode(encoded.as_str().unwrap_or_default())?;
-        contents.add(name, content.as_slice())?;
-        for notebooks in [folder.to_owned(), folder.join("notebooks")] {
-            pair::refuse_outdated_text(&notebooks.join(name))?;
-        }
-    }
-    contents.edition = Edition::from_json(&answer["edition"]);
-    for remark in answer["remarks"].as_array().into_iter().flatten().filter_map(Value::as_str) {
-        told!("{remark}");
-    }
-    Ok(())
+/// Reads the lecturer's own folder or its folder `notebooks`, and says which of her files are left out.
+fn read_course(folder: &Path, limits: Limits) -> Result<Course> {
+    let folder = fs::canonicalize(folder)?;
+    let candidates = [folder.join(NOTEBOOKS), folder];
+    let notebooks = candidates.iter().find(|it| it.is_dir() && it.ends_with(NOTEBOOKS));
+    let Some(root) = notebooks.and_then(|it| it.parent()) else {
+        bail!(
+            "there is no folder `{NOTEBOOKS}` and no {MANIFEST} in that folder: name a course's folder, or the course.zip from its site"
+        );
+    };
+
+    let public = PublicCourse::whole(root)?;
+    public.warnings().into_iter().chain(public.remarks()?).for_each(|remark| told!("{remark}"));
+    writing::for_students(&public, limits)
 }

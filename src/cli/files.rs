@@ -64,13 +64,6 @@ pub fn hint(error: &io::Error) -> &'static str {
     }
 }
 
-/// A hash for the name of a file, which is the same in all versions of this program (FNV-1a).
-pub fn hash(text: &str) -> u64 {
-    text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    })
-}
-
 /// Whether a file or folder is not hidden, as Jupyter's checkpoints and the backups of updates are.
 pub fn is_visible(entry: &walkdir::DirEntry) -> bool {
     !entry.file_name().as_encoded_bytes().starts_with(b".")

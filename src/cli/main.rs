@@ -22,7 +22,7 @@ use clap::{Parser, Subcommand};
 
 use commands::{
     accept, background, book, chapters, check, course, doctor, export, format, homework, install,
-    judge, kernel, lab, lectures, lint, run, text, uninstall,
+    judge, kernel, lab, lectures, lint, rendition, run, text, uninstall,
 };
 
 /// Learn distributed systems by running them: a Rust kernel for Jupyter and its chapters.
@@ -48,10 +48,8 @@ enum Command {
     Lint(lint::Lint),
     Fmt(format::Format),
     Export(export::Export),
-    /// Make a deck of slides from each notebook
-    Slides(lectures::Lectures),
-    /// Print each notebook as a PDF file, with Chromium or Chrome
-    Handout(lectures::Lectures),
+    Slides(lectures::Slides),
+    Handout(lectures::Handout),
     Book(book::Book),
     Homework(homework::Homework),
     Judge(judge::Judge),
@@ -64,6 +62,8 @@ enum Command {
     Background(background::Background),
     #[command(hide = true)]
     Pinned(course::Pinned),
+    #[command(hide = true)]
+    Rendition(rendition::Rendition),
 }
 
 fn main() -> ExitCode {
@@ -81,8 +81,8 @@ fn main() -> ExitCode {
         Command::Lint(lint) => lint.run(),
         Command::Fmt(format) => format.run(),
         Command::Export(export) => export.run(),
-        Command::Slides(slides) => slides.run("slides"),
-        Command::Handout(handout) => handout.run("handout"),
+        Command::Slides(slides) => slides.run(),
+        Command::Handout(handout) => handout.run(),
         Command::Book(book) => book.run(),
         Command::Homework(homework) => homework.run(),
         Command::Judge(judge) => judge.run(),
@@ -93,6 +93,7 @@ fn main() -> ExitCode {
         Command::Kernel(kernel) => kernel.run(),
         Command::Background(parts) => parts.run(),
         Command::Pinned(pinned) => pinned.run(),
+        Command::Rendition(rendition) => rendition.run(),
     };
     result.unwrap_or_else(|error| {
         eprintln!("pillars: {}", sentence(&error));

@@ -145,6 +145,16 @@ function invitationsOf(cell, notebook, run) {
   return [...edits.map((edit, paragraph) => ({ ...proposal(notebook, edit, run), paragraph })), ...predictionsOf(notebook, cell, run)];
 }
 
+/**
+ * The paragraphs that propose an edit. A cell with that role begins with one, and a cell without a role may have several.
+ * @param {any} cell @param {HTMLElement} host
+ */
+function editParagraphs(cell, host) {
+  const [role, paragraphs] = [cell.model.getMetadata("pillars")?.role, [...host.querySelectorAll("p")]];
+  if (role) return role === "edit" ? paragraphs.slice(0, 1) : [];
+  return paragraphs.filter((it) => it.textContent.startsWith("Break it."));
+}
+
 /** Keeps the invitations in a notebook, whose cells JupyterLab renders late and again. @param {any} notebook @param {Run} run */
 export function invite(notebook, run) {
   /** @type {Map<any, ReturnType<typeof invitationsOf>>} */
@@ -164,7 +174,7 @@ export function invite(notebook, run) {
 
       for (const { node, paragraph = -1 } of known.get(cell) ?? []) {
         if (host.contains(node)) continue;
-        const anchor = [...host.querySelectorAll("p")].filter((it) => it.textContent.startsWith("Break it."))[paragraph];
+        const anchor = editParagraphs(cell, host)[paragraph];
         if (anchor) anchor.after(node);
         else host.append(node);
       }

@@ -12,7 +12,10 @@ const STATE = "pillars_state";
 /** A player does not start by itself in a cell with this attribute. */
 const HELD = "data-pillars-held";
 
-/** A heading, a numbered exercise or another invitation ends the discussion of a prediction. */
+/** A heading, a task or another invitation ends the discussion of a prediction. The roles are those of src/lecture/role.rs. */
+const NEW_TOPICS = ["heading", "task", "edit", "prediction"];
+
+/** The same for the cells without a role, which were not made from a text. */
 const NEW_TOPIC = /^(#{1,6} |\*\*(\d+\. |Break it|Predict))/m;
 
 export const STYLE = `
@@ -66,6 +69,13 @@ function saveChoices(cell, choices) {
 /** @type {(cell: any, tag: string) => boolean} */
 const hasTag = (cell, tag) => [cell.model.getMetadata("tags")].flat().includes(tag);
 
+/** @param {any} cell */
+function beginsTopic(cell) {
+  const role = cell.model.getMetadata("pillars")?.role;
+  if (role) return NEW_TOPICS.includes(role);
+  return cell.model.type === "markdown" && NEW_TOPIC.test(cell.model.sharedModel.getSource());
+}
+
 /**
  * The cells after a prediction: those that prepare its experiment, the experiment, and those that discuss the result.
  * The experiment has the tag `result`. Without that tag, it is the last of the code cells right below the prediction.
@@ -76,8 +86,7 @@ function partsAfter(notebook, cell) {
   /** @type {any[]} */
   const section = [];
   for (const next of notebook.widgets.slice(notebook.widgets.indexOf(cell) + 1)) {
-    const isNewTopic = next.model.type === "markdown" && NEW_TOPIC.test(next.model.sharedModel.getSource());
-    if (isNewTopic || questionsOf(next).length || hasTag(next, "exercise")) break;
+    if (beginsTopic(next) || questionsOf(next).length || hasTag(next, "exercise")) break;
     section.push(next);
   }
 

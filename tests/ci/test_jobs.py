@@ -152,14 +152,12 @@ CHANGES = {
         ["generated", "slow stores for models"],
     ),
     "src/cli/commands/check.rs": (["test_outputs 01-queueing", "daily"], ["models"]),
-    "src/python/pillars_kernel/lectures/deck.py": (
-        ["test_decks", "test_outputs 06-cap"],
-        ["sessions", "mistakes 06-cap"],
-    ),
+    "src/lecture/deck/file.rs": (["test_text_lectures", "test_outputs 06-cap"], ["models"]),
+    "src/python/pillars_kernel/lectures/pages.py": (["test_slides for lectures"], ["sessions", "test_outputs 06-cap"]),
     "notebooks/exercises/homework/upload.py": (["test_homework_lists"], ["generated", "test_outputs 05-quorums"]),
     "notebooks/labs/1-key-value.ipynb": (["labs", "test_labs for grading"], ["test_outputs 05-quorums"]),
     "notebooks/slides/06-cap.md": (
-        ["test_decks", "test_outputs 06-cap"],
+        ["test_deck_sizes for lectures", "test_outputs 06-cap"],
         ["sessions", "test_outputs 01-queueing", "test_solved for exercises 06-cap", "slow platforms for arm"],
     ),
     "notebooks/shared/register.rs": (["test_outputs 06-cap", "mistakes 06-cap"], ["test_outputs 01-queueing"]),
@@ -167,7 +165,7 @@ CHANGES = {
     "docs/experiments.md": (["test_experiments", "test_book for other"], ["test_guide", "test_homework"]),
     ".github/workflows/nightly.yml": (["test_jobs"], ["edited", "test_outputs 05-quorums", "models"]),
     "tests/clients/grading/test_homework_lists.py": (["test_homework_upload", "markers"], ["test_labs for grading"]),
-    "tests/clients/support/programs.py": (["sessions", "models", "test_decks"], []),
+    "tests/clients/support/programs.py": (["sessions", "models", "test_text_lectures"], []),
 }
 
 

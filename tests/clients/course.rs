@@ -131,6 +131,7 @@ fn what_nbconvert_has_executed_passes_only_with_true_claims_and_the_saved_output
     passes(&folder, "new course --wheels wheels");
     let (first, copy) = (folder.join("course/notebooks/00-first.ipynb"), "run/00-first.ipynb");
     fs::remove_file(first.with_extension("md")).unwrap();
+    passes(&folder, "accept --keep notebook course/notebooks");
     let saved = fs::read_to_string(&first).unwrap();
     let edit = |old: &str, new: &str| fs::write(&first, saved.replace(old, new)).unwrap();
     let execute = || {

@@ -12,14 +12,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const RELEASE: &str = "70ca1fa2";
+const RELEASE: &str = "3837a991";
 
 /// The files and cells with a claim that rested on a warning, or on a result that has been corrected since. The cells
 /// of a guide have no ids, so a guide's cell is named by its first line.
-const FAILING: &[(&str, &str)] = &[
-    ("notebooks/01-queueing.ipynb", "claims-opening"),
-    ("notebooks/12c-published-experiments.ipynb", "claims-shedding"),
-];
+const FAILING: &[(&str, &str)] = &[];
 
 /// These guides have tests of their own, because they need more than the kernel.
 const GUIDE_WITH_POLARS: &str = "docs/reference.md";

@@ -5,13 +5,9 @@ import subprocess
 import tempfile
 import unittest
 
-from user import CHAPTER, ROOT, TOOLS, WHEELS
+from user import CHAPTER, WHEELS
 
 SUITE = "bookworm"
-
-# The chapter has a deck, and the system has no network from which `pillars check` could fetch its parsers.
-PARSERS = ROOT / "src/cli/setup/parser-requirements.in"
-FOR_ITS_PYTHON = ["--python-version=3.11", "--only-binary=:all:"]
 
 # Its compiled cells must find polars without the folder in which they were built.
 WITH_POLARS = "12b-real-systems.ipynb"
@@ -26,7 +22,7 @@ INSIDE = f"""
 cd
 for program in cc ld rustc; do if command -v $program; then exit 1; fi; done
 python3 -m venv jupyter
-jupyter/bin/pip install --no-index --no-deps /wheels/*.whl /parsers/*.whl
+jupyter/bin/pip install --no-index --no-deps /wheels/*.whl
 jupyter/bin/pillars check jupyter/share/pillars/source/notebooks/{CHAPTER}
 jupyter/bin/pillars run jupyter/share/pillars/source/notebooks/{WITH_POLARS}
 jupyter/share/pillars/rust/bin/cargo --version
@@ -41,7 +37,6 @@ class MinimalDebian(unittest.TestCase):
         with tempfile.TemporaryDirectory() as root:
             for command in (
                 ["debootstrap", "--variant=minbase", "--include=python3-venv", SUITE, root],
-                [TOOLS / "pip", "download", *FOR_ITS_PYTHON, f"--dest={root}/parsers", "--requirement", PARSERS],
                 ["unshare", "--mount", "sh", "-c", ENTER, "enter", root, WHEELS, INSIDE],
             ):
                 ran = subprocess.run(command, check=False, capture_output=True, text=True)

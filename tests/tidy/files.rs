@@ -65,5 +65,8 @@ fn src_shows_the_design() {
     names.retain(|name| !name.to_string_lossy().starts_with('.'));
     names.sort();
     // Without the file `pillars`, a lecturer's older copy of the course would show the solutions to graded code.
-    assert_eq!(names, ["cli", "kernel", "labextension", "library", "pillars", "python", "shared"]);
+    assert_eq!(
+        names,
+        ["cli", "kernel", "labextension", "lecture", "library", "pillars", "python", "shared"]
+    );
 }

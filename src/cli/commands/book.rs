@@ -7,7 +7,6 @@ use anyhow::Result;
 use clap::Args;
 use pillars_prebuild::source_root;
 
-use crate::notebook::pair;
 use crate::setup::{python, tools};
 
 /// Make a web site from the chapters, or from notebooks of your own
@@ -21,12 +20,11 @@ pub struct Book {
 
 impl Book {
     pub fn run(self) -> Result<ExitCode> {
-        let arguments = pair::for_export(self.arguments)?;
-        let mut python = if tools::asks_for_help(&arguments) {
+        let mut python = if tools::asks_for_help(&self.arguments) {
             Command::new(python::find()?.program)
         } else {
             tools::for_publishing(tools::BOOK)?
         };
-        tools::hand_over(python.arg(source_root()?.join("book/build.py")).args(arguments))
+        tools::hand_over(python.arg(source_root()?.join("book/build.py")).args(self.arguments))
     }
 }

@@ -13,10 +13,10 @@ use std::process::ExitCode;
 
 use anyhow::{Context as _, Result, anyhow, bail};
 use clap::Args;
+use pillars_lecture::pair;
 
 use crate::commands::update::announce;
 use crate::files::hint;
-use crate::notebook::pair;
 use crate::setup::chapters::originals;
 use crate::update::folder::Folder;
 use crate::update::lecturer::{ID, README, SCRIPT, TEMPLATES, new_id};

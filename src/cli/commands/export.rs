@@ -26,8 +26,8 @@ use clap::Args;
 use pillars_prebuild::{Toolchain, source_root};
 
 use crate::files::hint;
-use crate::notebook::jupytext;
 use crate::notebook::rustfmt::Rustfmt;
+use crate::notebook::storage;
 use manifest::Manifest;
 use program::{Library, Program};
 
@@ -97,7 +97,7 @@ pub struct Export {
 
 impl Export {
     pub fn run(self) -> Result<ExitCode> {
-        let document = jupytext::open(&self.notebook)?;
+        let document = storage::open(&self.notebook)?;
         if !self.boards.is_empty() {
             let notebook = std::path::absolute(&self.notebook)?;
             std::env::set_current_dir(notebook.parent().unwrap_or(&notebook))?;

@@ -9,15 +9,16 @@ use std::process::ExitCode;
 use anyhow::{Context as _, Result, anyhow, bail};
 use clap::Args;
 use pillars_jupyter::non_finite;
+use pillars_lecture::document::{Document, cell_name};
+use pillars_lecture::pair;
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, json};
 use similar::TextDiff;
 
 use crate::commands::check::documents;
 use crate::files::{hint, write_whole};
-use crate::notebook::document::{Document, cell_name};
 use crate::notebook::rustfmt::Rustfmt;
-use crate::notebook::{jupytext, pair};
+use crate::notebook::storage;
 
 /// Format the code cells of notebooks with rustfmt
 ///
@@ -40,7 +41,7 @@ pub struct Format {
 
 impl Format {
     pub fn run(self) -> Result<ExitCode> {
-        jupytext::refuse(
+        storage::refuse_texts(
             &self.paths,
             "is text, and `pillars fmt` formats only .ipynb files: use your editor",
         )?;

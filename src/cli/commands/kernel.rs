@@ -226,6 +226,9 @@ pub struct Kernel {
 impl Kernel {
     pub fn run(self) -> Result<ExitCode> {
         end_with_runner()?;
+        if let Some(document) = pillars_jupyter::quarto_document() {
+            pillars_lecture::quarto::refuse_private_marks(&document)?;
+        }
         serve_cells(&self.connection_file, self.engine)?;
         Ok(ExitCode::SUCCESS)
     }

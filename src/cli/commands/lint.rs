@@ -7,13 +7,14 @@ use std::process::ExitCode;
 
 use anyhow::Result;
 use clap::Args;
+use pillars_lecture::document::{cell_name, has_tag};
+use pillars_lecture::text::is_text;
 use pillars_parse::{nesting, without_commands};
 use serde_json::Value;
 
 use crate::commands::check::documents;
-use crate::notebook::document::{cell_name, has_tag};
 use crate::notebook::rustfmt::WIDTH;
-use crate::notebook::{hiding, jupytext};
+use crate::notebook::{hiding, storage};
 
 /// The end of `--help`.
 const DETAILS: &str = "\
@@ -48,14 +49,14 @@ impl Lint {
             if self.fix {
                 let cells = document.cells_mut().iter_mut();
                 let changed: usize = cells.map(|cell| usize::from(hiding::add_tags(cell))).sum();
-                if changed > 0 && document.save(&path)? {
+                if changed > 0 && storage::save(&document, &path)? {
                     let plural = if changed == 1 { "" } else { "s" };
                     told!("{}: added tags to {changed} cell{plural}", path.display());
                 } else if changed > 0 {
                     clean = false;
                 }
             }
-            for found in findings(document.cells(), !jupytext::is_text(&path)) {
+            for found in findings(document.cells(), !is_text(&path)) {
                 let _ = writeln!(stdout(), "{}: {found}", path.display());
                 clean = false;
             }

@@ -18,6 +18,7 @@ pub mod kernel;
 pub mod lab;
 pub mod lectures;
 pub mod lint;
+pub mod rendition;
 pub mod run;
 pub mod run_files;
 mod run_outputs;

@@ -8,13 +8,14 @@ use std::rc::Rc;
 
 use anyhow::{Result, anyhow, bail};
 use clap::Args;
+use pillars_lecture::document::Document;
+use pillars_lecture::text::is_text;
 
 use crate::commands::run_outputs;
 use crate::files::hint;
-use crate::notebook::document::Document;
 use crate::notebook::execution::{Manner, Outcome, execute, notebooks};
-use crate::notebook::jupytext;
 use crate::notebook::share::Share;
+use crate::notebook::storage;
 use crate::setup::progress::seconds;
 
 /// The end of `--help`.
@@ -90,13 +91,20 @@ impl Run {
             );
         }
         if self.in_place {
-            jupytext::refuse(&self.paths, "is text and cannot hold outputs: use --output-dir")?;
+            storage::refuse_texts(
+                &self.paths,
+                "is text and cannot hold outputs: use --output-dir",
+            )?;
         }
         let (documents, targets) = self.jobs()?;
         let is_elsewhere = self.output_dir.is_some();
-        let finish = move |document: Document, outcome, took| {
+        let finish = move |mut document: Document, outcome, took| {
             if let Some(target) = targets.get(&document.path) {
-                let is_saved = document.save(target)?;
+                // A copy in another folder has no text beside it.
+                if is_elsewhere {
+                    document.forget(pillars_lecture::pair::RECORD);
+                }
+                let is_saved = storage::save(&document, target)?;
                 if is_saved && is_elsewhere {
                     run_outputs::record(target, &document)?;
                 }
@@ -126,9 +134,9 @@ impl Run {
                 if self.output_dir.as_ref().is_some_and(|dir| is_output(&notebook, dir, path)) {
                     continue;
                 }
-                documents.push(jupytext::open(&notebook)?);
+                documents.push(storage::open(&notebook)?);
                 let target = match &self.output_dir {
-                    Some(dir) if jupytext::is_text(&name) => dir.join(name.with_extension("ipynb")),
+                    Some(dir) if is_text(&name) => dir.join(name.with_extension("ipynb")),
                     Some(dir) => dir.join(&name),
                     None if self.in_place => notebook.clone(),
                     None => continue,

@@ -4,10 +4,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, anyhow, ensure};
+use pillars_lecture::document::Document;
+use pillars_lecture::similarity::hash;
 use serde_json::{Value, json};
 
-use crate::files::{hash, hint, write_whole};
-use crate::notebook::document::Document;
+use crate::files::{hint, write_whole};
 
 /// Beside the outputs, this folder has a file for each of them, with the hash of its text.
 const RECORDS: &str = ".pillars-run";

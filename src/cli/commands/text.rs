@@ -10,7 +10,7 @@ use clap::Args;
 use serde_json::Value;
 
 use crate::notebook::compare::shown;
-use crate::notebook::jupytext;
+use crate::notebook::storage;
 
 /// Print the cells of a notebook and the text of their outputs, for diffs
 ///
@@ -25,7 +25,7 @@ pub struct Text {
 
 impl Text {
     pub fn run(self) -> Result<ExitCode> {
-        let text: String = jupytext::open(&self.notebook)?.cells().iter().map(as_text).collect();
+        let text: String = storage::open(&self.notebook)?.cells().iter().map(as_text).collect();
         // The reader may have closed the pipe.
         let _ = stdout().write_all(text.as_bytes());
         Ok(ExitCode::SUCCESS)

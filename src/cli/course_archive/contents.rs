@@ -5,14 +5,12 @@ use std::io::Read;
 
 use anyhow::{Result, anyhow, bail, ensure};
 
+use pillars_lecture::course::why_invalid;
+
 use super::edition::Edition;
 
 pub const ASK_AGAIN: &str = "ask your lecturer for the course.zip that Pillars makes";
 pub const DOWNLOAD_AGAIN: &str = "download the archive again";
-
-/// Common file systems allow 255 bytes, and a file is first written under a longer, temporary name.
-const LONGEST_NAME: usize = 200;
-const LONGEST_PATH: usize = 500;
 
 /// The sizes are in bytes.
 #[derive(Clone, Copy)]
@@ -101,33 +99,7 @@ impl Contents {
 
 /// Refuses a path that could lead out of the copy, or change how git, Jupyter or Pillars treat the copy.
 pub fn check_path(path: &str) -> Result<()> {
-    let names: Vec<&str> = path.split('/').collect();
-    let has_drive = matches!(path.as_bytes(), [letter, b':', ..] if letter.is_ascii_alphabetic());
-
-    let fault = if path.starts_with('/') || has_drive {
-        "is absolute"
-    } else if path.contains('\\') {
-        "has a backslash"
-    } else if names.contains(&"..") {
-        "leads out of its folder with `..`"
-    } else if names.iter().any(|name| name.starts_with('.')) {
-        "is hidden"
-    } else if names.iter().any(|name| is_configuration(name)) {
-        "would configure Jupyter"
-    } else if names.contains(&"") || path.contains(char::is_control) {
-        "is not a valid name for a file"
-    } else if path.len() > LONGEST_PATH || names.iter().any(|name| name.len() > LONGEST_NAME) {
-        "is too long"
-    } else {
-        return Ok(());
-    };
+    let Some(fault) = why_invalid(path) else { return Ok(()) };
     let shown: String = path.chars().take(100).collect();
     bail!("its path {shown:?} {fault}; {ASK_AGAIN}")
-}
-
-/// Jupyter's programs may load such a file, for example `jupyter_server_config.py`, from the folder in which they start.
-fn is_configuration(name: &str) -> bool {
-    let name = name.to_lowercase();
-    ["jupyter", "ipython", "nbgrader"].iter().any(|program| name.starts_with(program))
-        && ["_config.py", "_config.json", "_config.d"].iter().any(|ending| name.ends_with(ending))
 }

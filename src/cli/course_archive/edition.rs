@@ -1,7 +1,21 @@
-//! Which course an archive has, and which edition of it. `edition.py` takes both from what the lecturer has committed.
+//! Which course an archive has, and which edition of it.
+//!
+//! A workflow can keep no counter, and its clone may have only one commit. So both facts come from what is committed: the id
+//! from a file that `pillars new` writes, and the edition from the latest commit.
+
+use std::fs;
+use std::process::Command;
 
 use anyhow::{Result, ensure};
+use pillars_lecture::course::{NOTEBOOKS, PublicCourse, Readme};
+use pillars_parse::utf8;
 use serde_json::{Value, json};
+
+/// The file with the id by which students' copies tell this course from others.
+pub const ID: &str = ".pillars-course-id";
+
+/// A copy compares this many commits with those that it has seen, in case two have the same time or a wrong one.
+const REMEMBERED: usize = 100;
 
 const NEWEST: &str = "download the newest archive from the site of your course";
 
@@ -16,6 +30,38 @@ pub struct Edition {
 }
 
 impl Edition {
+    pub fn of(course: &PublicCourse) -> Result<Self> {
+        let (root, notebooks) = (course.root(), course.root().join(NOTEBOOKS));
+        let id = fs::read_to_string(root.join(ID)).unwrap_or_default();
+        let with_readme = match root.join("README.md").is_file() {
+            true => Some(root),
+            false => course.files.contains_key(&notebooks.join("README.md")).then_some(&*notebooks),
+        };
+
+        let mut git = Command::new("git");
+        git.args([
+            "rev-list",
+            "--timestamp",
+            "--topo-order",
+            &format!("--max-count={REMEMBERED}"),
+            "HEAD",
+            "--",
+        ]);
+        let listed = git
+            .current_dir(root)
+            .output()
+            .map(|it| String::from_utf8_lossy_owned(it.stdout))
+            .unwrap_or_default();
+        let commits = Vec::from_iter(listed.lines().filter_map(|line| line.split_once(' ')));
+
+        Ok(Self::from_json(&json!({
+            "course": Some(utf8::without_mark(&id).trim()).filter(|id| !id.is_empty()),
+            "title": with_readme.map(Readme::read).transpose()?.map(|readme| readme.title),
+            "time": commits.first().and_then(|(time, _)| time.parse::<i64>().ok()),
+            "commits": Vec::from_iter(commits.iter().filter_map(|(_, hash)| hash.get(..12))),
+        })))
+    }
+
     pub fn from_json(fields: &Value) -> Self {
         let text =
             |value: &Value| value.as_str().map(|text| text.chars().take(200).collect::<String>());
@@ -64,7 +110,6 @@ impl Edition {
 
     /// What a copy knows after an update to the offered edition.
     pub fn followed_by(&self, offered: &Self) -> Self {
-        const REMEMBERED: usize = 100;
         let earlier = self.commits.iter().filter(|commit| !offered.commits.contains(commit));
         Self {
             course: offered.course.clone().or_else(|| self.course.clone()),

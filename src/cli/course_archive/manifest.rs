@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::io::Read;
 
 use anyhow::{Result, anyhow, ensure};
-use serde_json::Value;
+use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
 use super::contents::{Contents, DOWNLOAD_AGAIN, check_path};
 use super::edition::Edition;
 
-pub const NAME: &str = "pillars-course.json";
+pub const NAME: &str = pillars_lecture::course::MANIFEST;
 const VERSION: u64 = 1;
 /// In bytes. This is enough for the most files with the longest paths.
 const LARGEST: u64 = 4_000_000;
@@ -65,6 +65,12 @@ impl Manifest {
         }
         Ok(())
     }
+}
+
+/// The content of the manifest for these files.
+pub fn written(files: &BTreeMap<String, Vec<u8>>, edition: &Edition) -> String {
+    let hashes = BTreeMap::from_iter(files.iter().map(|(path, content)| (path, hash(content))));
+    format!("{:#}\n", json!({"version": VERSION, "edition": edition.to_json(), "files": hashes}))
 }
 
 pub fn hash(content: &[u8]) -> String {

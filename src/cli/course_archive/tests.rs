@@ -1,11 +1,10 @@
 use std::io::{Cursor, Write as _};
 
-use serde_json::json;
+use serde_json::{Value, json};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::*;
-use crate::setup::tools;
 
 fn read(source: &Path) -> Result<Files> {
     Ok(super::read(source)?.files)
@@ -212,13 +211,45 @@ fn a_course_reads_the_same_from_its_root_its_notebooks_and_its_archive() {
     assert_eq!(copy["cells"][0]["source"], json!(["Welcome."]));
     assert_eq!(read(&course.path().join("notebooks")).unwrap(), found);
 
-    const WRITE: &str = "from pathlib import Path
-from pillars_kernel.lectures.course_archive import write_archive
-write_archive(Path(), Path('course.zip'))";
-    let mut python = tools::Tools::for_parsing().unwrap().command();
-    python.env("PYTHONPATH", tools::python_code(&pillars_prebuild::source_root().unwrap()));
-    assert!(python.args(["-Bc", WRITE]).current_dir(&course).status().unwrap().success());
+    let public = PublicCourse::whole(&course.path().canonicalize().unwrap()).unwrap();
+    fs::write(course.path().join("course.zip"), archive(&public).unwrap()).unwrap();
     assert_eq!(read(&course.path().join("course.zip")).unwrap(), found);
 
     assert_refused(read(folder_with(&Files::new()).path()), "no folder `notebooks`");
+}
+
+const EMPTY: &str = r#"{"cells": [], "metadata": {}, "nbformat": 4, "nbformat_minor": 5}"#;
+
+fn archive_of(texts: &[(&str, &str)], limits: Limits) -> Result<Vec<u8>> {
+    let folder = folder_with(&files(texts));
+    writing::archive_within(&PublicCourse::whole(&folder.path().canonicalize()?)?, limits)
+}
+
+#[test]
+fn the_same_files_give_the_same_archive() {
+    let written = archive_of(&[("notebooks/a.ipynb", EMPTY)], LIMITS).unwrap();
+    assert_eq!(archive_of(&[("notebooks/a.ipynb", EMPTY)], LIMITS).unwrap(), written);
+
+    let mut zip = zip::ZipArchive::new(Cursor::new(written)).unwrap();
+    let entry = zip.by_name("a.ipynb").unwrap();
+    assert_eq!(entry.last_modified(), Some(zip::DateTime::default()));
+}
+
+#[test]
+fn a_course_that_students_could_not_use_is_not_written() {
+    let refused = |texts: &[(&str, &str)], limits, words: &str| {
+        let said = archive_of(texts, limits).unwrap_err().to_string();
+        assert!(said.contains(words), "{said}");
+    };
+    let lecture = ("notebooks/a/one.ipynb", EMPTY);
+    refused(&[lecture, ("notebooks/A/two.ipynb", EMPTY)], LIMITS, "the same name");
+    refused(&[lecture, (".pillarsignore", "*.ipynb")], LIMITS, "no notebook for students");
+    refused(&[lecture, ("notebooks/b.ipynb", "<<<<<<< HEAD")], LIMITS, "b.ipynb");
+    for limits in [
+        Limits { files: 0, ..LIMITS },
+        Limits { packed: 0, ..LIMITS },
+        Limits { unpacked: 0, ..LIMITS },
+    ] {
+        refused(&[lecture], limits, "hand it out separately");
+    }
 }

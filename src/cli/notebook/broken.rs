@@ -12,17 +12,17 @@ use std::rc::Rc;
 
 use anyhow::{Context as _, Result, anyhow, ensure};
 use pillars_ipc::Originals;
+use pillars_lecture::Lecture;
+use pillars_lecture::document::{Document, cell_name, has_tag};
+use pillars_lecture::edits::{self, Edit};
 use pillars_parse::directives::take_commands;
 use serde_json::{Value, json};
-use sha2::{Digest as _, Sha256};
 
 use crate::files::{hint, write_whole};
 use crate::notebook::compare::{
     Difference, RENEW_PLAYERS, differences, has_other_player, has_same_results, indented,
     is_ignored, other_players,
 };
-use crate::notebook::document::{Document, cell_name, has_tag};
-use crate::notebook::edits::{self, Edit};
 use crate::notebook::execution::{INTERRUPTED, Manner, Outcome, execute};
 use crate::notebook::session::RuntimeDir;
 use crate::notebook::share::Share;
@@ -40,15 +40,18 @@ pub enum Purpose {
 /// A notebook with edits, and what its trials have given so far.
 struct Trials<'a> {
     sound: &'a Document,
+    lecture: Lecture,
     edits: Vec<Edit>,
     results: Vec<Value>,
     originals: Originals,
     had_effects: bool,
+    /// The files that the trials have written, which are no inputs of the notebook.
+    written: BTreeSet<PathBuf>,
 }
 
 impl<'a> Trials<'a> {
     fn new(sound: &'a Document, originals: PathBuf) -> Result<Self> {
-        let mut edits = edits::of(sound)?;
+        let mut edits = Edit::all(sound)?;
         edits.retain(|edit| !edit.runs.is_empty());
 
         // The process that runs cells reports its effects only on Linux, and does not run the shell's commands.
@@ -56,15 +59,24 @@ impl<'a> Trials<'a> {
         let mut commands =
             code.flat_map(|cell| take_commands(cell["source"].as_str().unwrap_or_default()).0);
         let had_effects = !cfg!(target_os = "linux") || commands.any(|it| it.starts_with('!'));
-        Ok(Self { sound, edits, results: vec![], originals: Originals(originals), had_effects })
+        let (lecture, originals) = (Lecture::of(sound), Originals(originals));
+        Ok(Self {
+            sound,
+            lecture,
+            edits,
+            results: vec![],
+            originals,
+            had_effects,
+            written: BTreeSet::new(),
+        })
     }
 
     /// The notebook for a trial, unless an earlier one has failed.
     fn edited(&self, nth: usize) -> Option<Document> {
         let edit = self.edits.get(nth).filter(|_| self.results.len() == nth)?;
         let last = edit.runs.iter().fold(edit.cell, |last, at| last.max(*at));
-        let mut cells = self.sound.cells()[..=last].to_vec();
-        cells[edit.cell]["source"] = json!(edit.source);
+        let mut cells = edit.applied(&self.lecture);
+        cells.truncate(last + 1);
         for (at, cell) in cells.iter_mut().enumerate().skip(edit.cell) {
             // A claim that fails is a result.
             if !has_tag(cell, "skip-execution") || at == edit.cell || edit.runs.contains(&at) {
@@ -105,21 +117,14 @@ impl<'a> Trials<'a> {
         let cells = self.sound.cells();
         let ignored =
             cells.iter().filter(|cell| is_ignored(cell)).filter_map(|it| it["id"].as_str());
-        let record = json!({ "version": 1, "code": hash_of_code(cells), "edits": self.results });
-        keep(&file_of(&self.sound.path), record, &ignored.collect(), purpose)
+        let record = edits::to_save(&self.lecture, self.results.clone(), &self.written);
+        keep(&edits::file_of(&self.sound.path), record, &ignored.collect(), purpose)
     }
 }
 
 fn compile_error(cell: &Value) -> Option<&Value> {
     let error = cell["outputs"].as_array()?.iter().find(|it| it["ename"] == "CompileError")?;
     Some(&error["evalue"])
-}
-
-/// The book shows the outputs only if it finds the same hash; see `book/edits.py`.
-fn hash_of_code(cells: &[Value]) -> String {
-    let code = cells.iter().filter(|cell| cell["cell_type"] == "code");
-    let sources: Vec<&str> = code.filter_map(|cell| cell["source"].as_str()).collect();
-    hex::encode(Sha256::digest(sources.join("\0")))
 }
 
 /// A cell with only its id and what a page shows of its outputs. Notices and numbers of cells concern one session.
@@ -142,11 +147,6 @@ fn light(cell: &Value) -> Value {
     json!({ "cell_type": "code", "id": cell["id"], "metadata": {}, "outputs": outputs })
 }
 
-fn file_of(notebook: &Path) -> PathBuf {
-    let name = notebook.with_extension("json");
-    notebook.with_file_name("broken").join(name.file_name().unwrap_or_default())
-}
-
 /// Follows the edits of those notebooks that have any. The exit status is 1 if one fails or, for a comparison, differs.
 pub fn follow(documents: &[Document], manner: Manner, purpose: Purpose) -> Result<ExitCode> {
     let (folder, mut all) = (RuntimeDir::create()?, vec![]);
@@ -160,6 +160,7 @@ pub fn follow(documents: &[Document], manner: Manner, purpose: Purpose) -> Resul
         let ran = run(all.iter().filter_map(|it| it.edited(nth)).collect(), manner);
         for trials in all.iter_mut().rev() {
             let path = trials.sound.path.display();
+            trials.written.extend(trials.originals.changed()?.into_iter().map(|(file, _)| file));
             let undone = trials.originals.put_back();
             trials.had_effects |= undone.with_context(|| format!("cannot put back the files that an edit of {path} has changed; run that notebook again"))?;
         }
@@ -261,8 +262,13 @@ fn keep(
     }
     let is_renewed = keep_unchanged(&saved, &mut record, renew_players);
 
-    let kept = without(saved, ignored);
-    let now = without(record.clone(), ignored);
+    // A record without the hashes of its inputs is as good as a new one if its outputs are.
+    let (mut kept, now) = (without(saved, ignored), without(record.clone(), ignored));
+    if let (Purpose::Compare, Some(fields), Some(files)) =
+        (purpose, kept.as_object_mut(), now.get("files"))
+    {
+        fields.entry("files").or_insert_with(|| files.clone());
+    }
     if kept == now && !is_renewed {
         told!("{name}: unchanged");
         return Ok(Outcome::Fine);

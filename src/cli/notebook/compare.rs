@@ -13,13 +13,13 @@ mod masking;
 mod played;
 
 use pillars_jupyter::non_finite;
+use pillars_lecture::document::{cell_name, has_tag};
 use pillars_prebuild::Environment;
 use serde_json::Value;
 
 use self::lines::changed;
 use self::markup::{Page, SLIDER_CALL};
 use self::masking::{remove_thread_numbers, without_base64, without_thread_numbers};
-use crate::notebook::document::{cell_name, has_tag};
 use crate::notebook::outputs::{join, plain};
 
 /// The outputs of cells with one of these tags are not compared; the first is nbval's own.

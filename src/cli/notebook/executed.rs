@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, bail};
+use pillars_lecture::document::{Document, cell_name, has_tag};
 use pillars_prebuild::{Environment, Toolchain, source_root};
 use serde_json::Value;
 
-use crate::notebook::document::{Document, cell_name, has_tag};
 use crate::notebook::execution::{Outcome, notebooks, report};
 
 /// The executed copy in `folder` of each notebook in `paths`, under the notebook's own path.

@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail};
 use clap::Args;
+use pillars_lecture::document::{Document, LINES, cell_name, has_tag};
 use pillars_prebuild::{Environment, source_root};
 use pillars_unix::{SignalKind, signals};
 use serde_json::{Value, json};
@@ -20,7 +21,6 @@ use tokio::task::{JoinSet, LocalSet};
 use walkdir::{DirEntry, WalkDir};
 
 use crate::files::{is_visible, unreadable_folder};
-use crate::notebook::document::{Document, LINE, cell_name, has_tag};
 use crate::notebook::outputs::{self, Outputs, plain};
 use crate::notebook::session::{self, Ending, Session};
 use crate::notebook::share::{Share, reuse};
@@ -45,12 +45,19 @@ pub struct Manner {
     allows_errors: bool,
     #[arg(skip)]
     is_quiet: bool,
+    #[arg(skip)]
+    keeps_cleared: bool,
 }
 
 impl Manner {
     /// The same options, with which the caller reports on the cells.
     pub fn quiet(self) -> Self {
         Self { is_quiet: true, ..self }
+    }
+
+    /// The same options, with which a cell keeps all that it has shown, even if it has cleared its outputs.
+    pub fn keeping_cleared(self) -> Self {
+        Self { keeps_cleared: true, ..self }
     }
 
     /// The same options, with which a notebook may go on after a cell has failed.
@@ -63,6 +70,7 @@ impl Manner {
 struct How {
     limit: Option<Duration>,
     is_quiet: bool,
+    keeps_cleared: bool,
     allows_errors: bool,
     /// Whether this run measures only a part of each sweep.
     is_part: bool,
@@ -92,6 +100,7 @@ pub fn execute(
     let how = How {
         limit: manner.timeout,
         is_quiet: manner.is_quiet,
+        keeps_cleared: manner.keeps_cleared,
         allows_errors: manner.allows_errors,
         is_part: share.is_part(),
         variables: share.variables()?,
@@ -185,8 +194,8 @@ async fn one(mut document: Document, how: Rc<How>, finish: Finish) -> Result<Out
 
 /// Runs the cells in order, up to the first that fails.
 async fn cells(document: &mut Document, session: &mut Session, how: &How) -> Result<Outcome> {
-    let has_lines = document.cells().iter().any(|cell| cell[LINE].is_u64());
-    let text = super::pair::text_of(document).filter(|_| has_lines);
+    let has_lines = document.cells().iter().any(|cell| cell[LINES].is_array());
+    let text = pillars_lecture::pair::text_of(document).filter(|_| has_lines);
     let path = text.as_ref().unwrap_or(&document.path).display().to_string();
     let mut left_out: Vec<String> = Vec::new();
     let mut outputs = Outputs::default();
@@ -204,8 +213,7 @@ async fn cells(document: &mut Document, session: &mut Session, how: &How) -> Res
         let cells = document.cells_mut();
         outputs.begin(cells, index);
         let mut publish = |kind: &str, content: &Value| {
-            // A caller who reports on the cells needs all that they have shown.
-            if !(how.is_quiet && kind == "clear_output") {
+            if !(how.keeps_cleared && kind == "clear_output") {
                 outputs.take(cells, index, kind, content);
             }
         };
@@ -268,13 +276,12 @@ pub fn report(path: &str, index: usize, cell: &Value, error: &Value) {
 
 /// Rewrites the places in this cell. The kernel counts only the cells that it runs, so it has another number for it.
 fn relocated(text: &str, cell: &Value) -> String {
-    // An exercise has lost the lines of its solution.
-    let first = cell[LINE].as_u64().filter(|_| !has_tag(cell, "exercise"));
     let place = |rest: &str| {
         let after = rest.trim_start_matches(|c: char| c.is_ascii_digit());
-        match (first, rest[..rest.len() - after.len()].parse::<u64>()) {
-            (Some(first), Ok(line)) => format!("line {} of the text{after}", first + line - 1),
-            _ => format!("line {rest}"),
+        let number = rest[..rest.len() - after.len()].parse::<usize>().ok();
+        match number.and_then(|number| cell[LINES].get(number.checked_sub(1)?)) {
+            Some(line) => format!("line {line} of the text{after}"),
+            None => format!("line {rest}"),
         }
     };
     let own = format!("cell {}, line ", cell["execution_count"]);

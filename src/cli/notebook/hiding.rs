@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::notebook::document::has_tag;
+use pillars_lecture::document::has_tag;
 
 /// The tags that a collapsed cell lacks. MyST folds `hide-input` and `hide-output`; Quarto leaves out `hide-code`
 /// and `hide-output`. A cell that already tells a tool what to do needs no tag for that tool.

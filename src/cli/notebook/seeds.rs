@@ -8,10 +8,10 @@ use std::rc::Rc;
 use anyhow::Result;
 use pillars_engine::with_loaded;
 use pillars_ipc::{ALL_CLAIMS, CLAIM};
+use pillars_lecture::document::{Document, cell_name, has_tag};
 use pillars_parse::{seed, split};
 use serde_json::{Value, json};
 
-use crate::notebook::document::{Document, cell_name, has_tag};
 use crate::notebook::execution::{Manner, Outcome, execute, tell};
 use crate::notebook::share::Share;
 
@@ -33,7 +33,8 @@ pub fn check(documents: &[Document], count: u64, manner: Manner) -> Result<ExitC
             Ok(if outcome == Outcome::Interrupted { outcome } else { Outcome::Fine })
         };
         let runs = (1..=count).map(|step| reseeded(document, step)).collect();
-        let status = execute(runs, manner.quiet(), Share::default(), Rc::new(finish))?;
+        let status =
+            execute(runs, manner.quiet().keeping_cleared(), Share::default(), Rc::new(finish))?;
         if status != ExitCode::SUCCESS {
             return Ok(status);
         }

@@ -1,19 +1,24 @@
-//! Whether a notebook's slides agree with it. The code that makes the slides decides.
+//! Tells whether a notebook's slides, and the saved outputs of its edits, agree with it.
 
-use crate::notebook::document::Document;
-use crate::notebook::{jupytext, lectures};
+use pillars_lecture::document::Document;
+use pillars_lecture::{Lecture, deck, edits, text};
 
 /// Tells what is wrong with the slides of the saved notebook, and returns the sentences that fail its check.
 pub fn check(notebook: &Document) -> Vec<String> {
-    if !has_slides(notebook) {
+    if text::is_text(&notebook.path) {
         return vec![];
     }
+    let (lecture, name) = (Lecture::of(notebook), notebook.path.display());
+    let deck::Findings { mut failures, remarks } = deck::check(&lecture);
+    if let Some(file) = edits::Saved::of(&lecture).changed_input {
+        failures.insert(
+            0,
+            format!(
+                "{file} has changed since the outputs of the edits were saved; run `pillars accept`"
+            ),
+        );
+    }
 
-    let (failures, remarks): (Vec<String>, Vec<String>) =
-        lectures::ask("check", &[notebook.path.as_os_str()], &[])
-            .unwrap_or_else(|error| (vec![format!("cannot check its slides: {error}")], vec![]));
-
-    let name = notebook.path.display();
     for sentence in &failures {
         told!("{name}: {sentence}");
     }
@@ -21,14 +26,4 @@ pub fn check(notebook: &Document) -> Vec<String> {
         told!("{name}: warning: {sentence}");
     }
     failures
-}
-
-fn has_slides(notebook: &Document) -> bool {
-    let path = &notebook.path;
-    let file = path.with_file_name("slides").join(path.file_name().unwrap_or_default());
-    let mut cells = notebook.cells().iter();
-    !jupytext::is_text(path)
-        && (notebook.names_deck()
-            || file.with_extension("md").is_file()
-            || cells.any(|cell| !cell["metadata"]["pillars"]["slides"].is_null()))
 }

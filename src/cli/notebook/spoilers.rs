@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use crate::files::hash;
-use crate::notebook::document::has_tag;
+use pillars_lecture::document::has_tag;
+use pillars_lecture::similarity::hash;
 
 /// How the Markdown cell with the answer to a prediction begins, and how the answer ends.
 const ANSWER: (&str, &str) = ("<details><summary><b>The answer</b>", "</details>");

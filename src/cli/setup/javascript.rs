@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context as _, Result};
+use pillars_lecture::similarity::hash;
 use pillars_prebuild::data_dir;
 use serde_json::Value;
 
-use crate::files::hash;
 use crate::setup::progress::Task;
 use crate::setup::python;
 

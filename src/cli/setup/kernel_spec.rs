@@ -21,7 +21,7 @@ const LOGOS: [(&str, &[u8]); 3] = [
 ];
 
 /// The default name of the kernel in Jupyter.
-pub const DEFAULT_NAME: &str = "pillars";
+pub const DEFAULT_NAME: &str = pillars_lecture::document::KERNEL;
 
 /// The default name of the kernel that runs cells with evcxr.
 const REFERENCE_NAME: &str = "pillars-evcxr";

@@ -1,4 +1,4 @@
-//! Finds a Python, and makes Python environments: for `pillars lab`, for the tools of lecturers, and for parsers.
+//! Finds a Python, and makes Python environments: for `pillars lab`, and for the tools of lecturers.
 
 use std::env;
 use std::fs;
@@ -9,9 +9,10 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, anyhow, bail};
+use pillars_lecture::similarity::hash;
 use pillars_prebuild::data_dir;
 
-use crate::files::{hash, hint, write_whole};
+use crate::files::{hint, write_whole};
 use crate::setup::progress::{Task, say};
 
 /// The pinned packages of `pillars lab`.
@@ -29,8 +30,6 @@ pub struct Environment {
     pub title: &'static str,
     /// All its packages, with their versions.
     pub requirements: &'static str,
-    /// A module of these packages. If the environment cannot find it, its Python has been replaced.
-    module: &'static str,
     /// The oldest Python that they run on.
     pub oldest: (u32, u32),
     /// What the user is told if they cannot be installed.
@@ -40,7 +39,6 @@ pub struct Environment {
 const LAB: Environment = Environment {
     title: "Python environment with JupyterLab",
     requirements: REQUIREMENTS,
-    module: JUPYTERLAB,
     oldest: (3, 10),
     failure: "cannot install JupyterLab: check the network connection and run `pillars lab` again",
 };
@@ -48,17 +46,8 @@ const LAB: Environment = Environment {
 pub const TEACHING: Environment = Environment {
     title: "Python environment with nbconvert, nbgrader and Sphinx",
     requirements: include_str!("teaching-requirements.txt"),
-    module: JUPYTERLAB,
     oldest: (3, 11),
     failure: "cannot install nbconvert, nbgrader and Sphinx: check the network connection and repeat the command",
-};
-
-pub const PARSING: Environment = Environment {
-    title: "Python environment with parsers for decks and tied numbers",
-    requirements: include_str!("parser-requirements.txt"),
-    module: "nbformat",
-    oldest: (3, 10),
-    failure: "cannot install the Python packages markdown-it-py, nbformat, pathspec and pyyaml: check the network connection and repeat the command, or add them to your own Python with pip",
 };
 
 const JUPYTERLAB: &str = "jupyterlab";
@@ -165,14 +154,9 @@ pub fn folder_of(wanted: &Environment) -> Result<PathBuf> {
     Ok(data_dir()?.join(format!("python/{:016x}", hash(wanted.requirements))))
 }
 
-/// Whether the environment of `pillars lab` is ready.
-pub fn environment_is_ready(dir: &Path) -> bool {
-    is_ready(&LAB, dir)
-}
-
 /// Whether the environment is complete and its Python still exists: an update of the system may have removed it.
-pub fn is_ready(wanted: &Environment, dir: &Path) -> bool {
-    dir.join(FINISHED).exists() && has_module(dir, wanted.module)
+pub fn environment_is_ready(dir: &Path) -> bool {
+    dir.join(FINISHED).exists() && has_module(dir, JUPYTERLAB)
 }
 
 fn has_module(dir: &Path, module: &str) -> bool {
@@ -185,7 +169,7 @@ fn has_module(dir: &Path, module: &str) -> bool {
 
 /// Marks the environment as used, and removes those of other versions that have not been used for a month.
 pub fn tidy_environments(dir: &Path) {
-    let current = [&LAB, &TEACHING, &PARSING].map(|it| folder_of(it).unwrap_or_default());
+    let current = [&LAB, &TEACHING].map(|it| folder_of(it).unwrap_or_default());
     let now = std::time::SystemTime::now();
     let finished = fs::File::options().append(true).open(dir.join(FINISHED));
     let _ = finished.and_then(|file| file.set_modified(now));
@@ -213,7 +197,7 @@ pub fn set_up_environment(dir: &Path) -> Result<()> {
 /// Creates an environment, or completes it. If another process is doing that, this function waits for it.
 pub fn set_up(wanted: &Environment, dir: &Path) -> Result<()> {
     let _lock = alone(dir)?;
-    if is_ready(wanted, dir) {
+    if environment_is_ready(dir) {
         return Ok(());
     }
     let has_uv = finish(Command::new("uv").arg("--version"), &mut |_| {}).is_ok();
@@ -228,14 +212,10 @@ pub fn set_up(wanted: &Environment, dir: &Path) -> Result<()> {
         say("trying pip, because uv has failed");
         install_with_pip(wanted, &python, dir, &mut task)?;
     }
-    if wanted.module == JUPYTERLAB {
-        let settings = dir.join("share/jupyter/lab/settings");
-        fs::create_dir_all(&settings)
-            .and_then(|()| write_whole(&settings.join("overrides.json"), SETTINGS.as_bytes()))
-            .with_context(|| {
-                format!("cannot write JupyterLab's settings in {}", settings.display())
-            })?;
-    }
+    let settings = dir.join("share/jupyter/lab/settings");
+    fs::create_dir_all(&settings)
+        .and_then(|()| write_whole(&settings.join("overrides.json"), SETTINGS.as_bytes()))
+        .with_context(|| format!("cannot write JupyterLab's settings in {}", settings.display()))?;
     fs::rename(dir.join(UNFINISHED), dir.join(FINISHED))
         .context("cannot complete the Python environment")?;
     task.done("ready");

@@ -6,17 +6,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use pillars_lecture::align::is_made_up;
+use pillars_lecture::document::has_tag;
+use pillars_lecture::similarity::{dice, is_telling, long_words};
 use serde_json::{Value, json};
 
-use super::align::is_made_up;
 use super::cell::{self, EARLIER, free_id, has_state, id, source, text_hash};
 use super::exercises::{exercises, title};
 use super::finding::{Event, Finding};
 use super::fingerprint::{Fingerprint, Kind, by_id};
 use super::markdown::headings;
 use super::sides::Sides;
-use super::similarity::{dice, is_telling, long_words};
-use crate::notebook::document::has_tag;
 
 const HEADING_ID: &str = "earlier-exercises";
 const HEADING: &str = "## Your answers to earlier exercises\n\nAn update has replaced or removed the exercises below. \

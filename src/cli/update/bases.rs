@@ -6,18 +6,17 @@
 use std::collections::BTreeSet;
 use std::fs;
 
+use pillars_lecture::align::is_made_up;
 use serde_json::{Value, json};
 
-use super::align::is_made_up;
 use super::cell::short_hash;
 use super::fingerprint::{Fingerprint, Version};
 use super::folder::{BACKUPS, Folder};
 use super::history::SHIPPED;
 use super::record::Entry;
+pub use pillars_lecture::document::STAMP;
 
 pub const FOLDER: &str = ".pillars-origin";
-/// The field of a notebook's metadata that has its stamp.
-pub const STAMP: &str = "pillars_base";
 const DIGITS: usize = 16;
 
 /// The file of a base: the fingerprint and the text of each cell.

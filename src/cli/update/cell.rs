@@ -2,16 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use pillars_lecture::align::{EARLIER, NEW_VERSION};
+pub use pillars_lecture::cell::STATE;
 use pillars_parse::utf8;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
-
-/// The tag of a cell that shows the new version of a cell which both sides have changed.
-pub const NEW_VERSION: &str = "new-version";
-/// The tag of every cell that is set aside.
-pub const EARLIER: &str = "earlier-exercise";
-/// The field of a cell's metadata that has the reader's moves and predictions.
-pub const STATE: &str = "pillars_state";
 
 pub fn id(cell: &Value) -> &str {
     cell["id"].as_str().unwrap_or_default()

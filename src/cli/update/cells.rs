@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use pillars_lecture::similarity::is_telling;
 use serde_json::Value;
 
 use super::cell::{by_id, has_state, id, source, text_hash};
@@ -11,7 +12,6 @@ use super::order::Order;
 use super::sections::Sections;
 use super::settings;
 use super::sides::Sides;
-use super::similarity::is_telling;
 
 /// For whom, or for what, a file is merged.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -5,42 +5,18 @@ use std::fmt;
 use std::str::FromStr;
 
 use anyhow::{Context as _, Error, Result};
+use pillars_lecture::align::Features;
+pub use pillars_lecture::align::Kind;
 use serde_json::Value;
 
-use super::cell::{EARLIER, NEW_VERSION, id, plain_text, short_hash, source, text_hash};
+use super::cell::{id, plain_text, short_hash, source, text_hash};
 use super::settings;
-use crate::notebook::document::has_tag;
 
 /// The id of the fingerprint that stands for a file as a whole. No cell can have it.
 const WHOLE: &str = "*";
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub enum Kind {
-    Markdown,
-    /// A code cell with the tag `exercise`.
-    Answer,
-    Other,
-    /// A cell that an update has written or set aside.
-    Note,
-}
-
 const LETTERS: [(Kind, &str); 4] =
     [(Kind::Markdown, "m"), (Kind::Answer, "a"), (Kind::Other, "o"), (Kind::Note, "n")];
-
-impl Kind {
-    pub fn of(cell: &Value) -> Self {
-        match cell["cell_type"].as_str() {
-            _ if has_tag(cell, EARLIER) || has_tag(cell, NEW_VERSION) => Self::Note,
-            Some("markdown") => Self::Markdown,
-            Some("code") if has_tag(cell, "exercise") => Self::Answer,
-            _ => Self::Other,
-        }
-    }
-
-    pub const fn is_code(self) -> bool {
-        matches!(self, Self::Answer | Self::Other)
-    }
-}
 
 /// Stands for a cell, a slide or a whole file.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -68,6 +44,18 @@ impl Fingerprint {
 
     pub fn of_cells(cells: &[Value]) -> Vec<Self> {
         cells.iter().map(Self::of_cell).collect()
+    }
+
+    /// What the alignment knows of each of these cells.
+    pub fn features(prints: &[Self]) -> Vec<Features<'_>> {
+        let features = prints.iter().map(|print| Features {
+            id: &print.id,
+            is_id_generated: false,
+            kind: print.kind,
+            hashes: &print.texts,
+            text: print.text(),
+        });
+        features.collect()
     }
 
     /// The text, which is empty if it is unknown.

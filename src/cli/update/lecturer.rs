@@ -13,12 +13,11 @@ use super::notebook::{self, is_notebook};
 use super::offer::{Form, Offer, Offered, beside, deck_of, deck_paths, file_names};
 use super::record::{Record, Source};
 use crate::course_archive::Edition;
+pub use crate::course_archive::ID;
 
 pub const NOTEBOOKS: &str = "notebooks/";
 pub const SCRIPT: &str = "publish.py";
 pub const README: &str = "README.md";
-/// The file with the id by which students' copies tell this course from others. `edition.py` reads it.
-pub const ID: &str = ".pillars-course-id";
 const MANUAL: &str = "PUBLISHING.md";
 
 macro_rules! template {

@@ -8,12 +8,11 @@
 //! | [`offer`], [`lecturer`] | which files the newer version has for this copy |
 //! | [`record`], [`bases`], [`history`] | the base: from the copy itself, or from the list of all that we have shipped |
 //! | [`renames`], [`planner`], [`obsolete`] | what to do with each file; the result is a [`plan`] |
-//! | [`align`], [`sides`] | which cells of the three versions are the same |
+//! | [`sides`] | which cells of the three versions are the same, by the alignment that `pillars accept` uses too |
 //! | [`notebook`], [`decks`] | the merge of one file, with [`aside`], [`cells`], [`order`], [`settings`] and [`stale`] |
 //! | [`folder`], [`backup`], [`undo`] | the only code that writes |
 //! | [`finding`], [`report`] | what the user is told |
 
-mod align;
 mod aside;
 pub mod backup;
 pub mod bases;
@@ -40,7 +39,6 @@ pub mod report;
 mod sections;
 mod settings;
 mod sides;
-pub mod similarity;
 pub mod stale;
 pub mod undo;
 

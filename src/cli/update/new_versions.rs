@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use pillars_lecture::document::has_tag;
 use serde_json::{Value, json};
 
 use super::cell::{NEW_VERSION, by_id, free_id, id, source, text_hash};
 use super::finding::{Event, Finding};
-use crate::notebook::document::has_tag;
 
 /// Puts the new version of each cell in conflict below that cell, in place of the one from an earlier update.
 pub fn show(cells: Vec<Value>, theirs: &[Value], findings: &[Finding]) -> Vec<Value> {

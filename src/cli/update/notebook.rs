@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
+use pillars_lecture::document::{Document, ENVIRONMENT, WITH_IDS};
 use serde_json::{Value, json};
 
 use super::bases::STAMP;
@@ -16,7 +17,6 @@ use super::sections::Sections;
 use super::sides::Sides;
 use super::stale::{self, Surroundings};
 use super::{aside, new_versions, settings};
-use crate::notebook::document::{Document, ENVIRONMENT, WITH_IDS};
 
 pub fn is_notebook(path: &str) -> bool {
     path.ends_with(".ipynb")
@@ -25,7 +25,7 @@ pub fn is_notebook(path: &str) -> bool {
 pub fn parse(path: &str, bytes: &[u8]) -> Result<Document> {
     let text = str::from_utf8(bytes).ok();
     let text = text.with_context(|| format!("{path} is not UTF-8: save it again as UTF-8"))?;
-    Document::parse_for_any_kernel(Path::new(path), text)
+    Ok(Document::parse_for_any_kernel(Path::new(path), text)?)
 }
 
 pub fn version(notebook: &Document) -> Version {

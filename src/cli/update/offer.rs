@@ -6,6 +6,8 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
+use pillars_lecture::document::{Document, WITH_IDS};
+use pillars_lecture::pair;
 use serde_json::{Value, json};
 use walkdir::WalkDir;
 
@@ -18,8 +20,6 @@ use super::notebook::{self, is_notebook};
 use super::record::{Entry, Source};
 use crate::course_archive::{Course, Edition};
 use crate::files::unreadable_folder;
-use crate::notebook::document::{Document, WITH_IDS};
-use crate::notebook::pair;
 use crate::notebook::spoilers::{self, Spoilers};
 
 /// The assignments contain their solutions, so lecturers copy them themselves. The configuration for lectures works only in
@@ -75,7 +75,9 @@ impl Offer {
     ) -> Result<Self> {
         let mut names = file_names(originals, "", &LEFT_OUT)?;
         // Students work in the notebook of a lecture, and need no text beside it.
-        let is_text = |name: &str| pair::notebook_of(&originals.join(name)) != originals.join(name);
+        let is_text = |name: &str| {
+            pair::notebook_of(&originals.join(name)).is_ok_and(|it| it != originals.join(name))
+        };
         names.retain(|name| !is_withheld(name) && !is_text(name));
         if form != Form::WithoutResults {
             let notebooks = names.iter().filter(|name| is_notebook(name));
@@ -169,15 +171,15 @@ fn fresh_notebook(mut notebook: Document, form: Form) -> Result<Fresh> {
     }
     give_ids(notebook.cells_mut());
 
+    // A lecturer's notebook may have the stamp of her own copy, and a copy has no text.
+    [STAMP, pair::RECORD].into_iter().for_each(|name| notebook.forget(name));
     let root = notebook.root_mut();
     root["nbformat_minor"] = json!(root["nbformat_minor"].as_i64().max(Some(WITH_IDS)));
-    // A lecturer's notebook may have the stamp of her own copy.
-    root["metadata"].as_object_mut().map(|fields| fields.remove(STAMP));
     let version = notebook::version(&notebook);
     let base = Stored::of(&version);
     notebook.root_mut()["metadata"][STAMP] = json!(base.name);
     Ok(Fresh {
-        bytes: notebook.bytes()?,
+        bytes: notebook.bytes(),
         notebook: Some(notebook),
         version,
         base: Some(base),

@@ -257,7 +257,7 @@ impl Planner<'_> {
         let is_news = !base.has_texts_of(&fresh.version);
         let is_same = merged.cells() == ours.cells() && fresh.version.settings() == base.settings();
         if merged.root() != ours.root() && (is_news || !is_same || stamp_in(&old).is_some()) {
-            self.write(path, Some(old), merged.bytes()?, notebook::version(&merged))?;
+            self.write(path, Some(old), merged.bytes(), notebook::version(&merged))?;
             if changes_code(ours.cells(), merged.cells(), &self.around) {
                 self.around.updated.add(path);
             }
@@ -383,7 +383,7 @@ impl Planner<'_> {
         let ours = notebook::parse(path, &old)?;
         let (checked, findings) = notebook::check_own(&ours, &self.around);
         if checked.root() != ours.root() {
-            self.write(path, Some(old), checked.bytes()?, notebook::version(&checked))?;
+            self.write(path, Some(old), checked.bytes(), notebook::version(&checked))?;
         }
         if !findings.is_empty() {
             self.plan.findings.insert(path.to_owned(), findings);

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use pillars_lecture::similarity::Sketch;
+
 use super::bases::{self, stamp_in};
 use super::cells::Purpose;
 use super::decks::is_deck;
@@ -10,7 +12,6 @@ use super::folder::Folder;
 use super::notebook::is_notebook;
 use super::offer::{Offer, Offered, version_of_file};
 use super::record::Record;
-use super::similarity::Sketch;
 
 /// A file continues one of another name if it has this share of its pairs of words. The same name counts for a little more.
 const SAME_LECTURE: f64 = 0.5;

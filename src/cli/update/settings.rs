@@ -2,22 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use pillars_lecture::cell::VIEW;
 use serde_json::{Value, json};
 
-use super::cell::{STATE, canonical, short_hash};
-
-/// What is written when one merely folds, scrolls, runs or plays with a cell.
-const VIEW: [&str; 9] = [
-    "jupyter",
-    "collapsed",
-    "scrolled",
-    "execution",
-    "editable",
-    "trusted",
-    "vscode",
-    "papermill",
-    STATE,
-];
+use super::cell::{canonical, short_hash};
 
 /// A hash has this many digits for the entry's key, followed by those for its value.
 const KEY_DIGITS: usize = 4;

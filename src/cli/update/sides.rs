@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use pillars_lecture::align::{Alignment, Evidence, align, has_generated_id, prose_above};
+use pillars_lecture::similarity::is_telling;
 use serde_json::{Value, json};
 
-use super::align::{Alignment, Evidence, align, prose_above};
 use super::cell::{free_id, id, source};
 use super::fingerprint::{Fingerprint, Kind};
-use super::similarity::is_telling;
 
 pub struct Sides<'a> {
     pub base: Vec<Fingerprint>,
@@ -29,7 +29,13 @@ impl<'a> Sides<'a> {
         known: &[(usize, usize)],
     ) -> Self {
         let (mine, offered) = (Fingerprint::of_cells(&ours), Fingerprint::of_cells(theirs));
-        let (to_ours, to_theirs) = (align(&base, &mine, &[]), align(&base, &offered, known));
+        let (old, mut new) = (Fingerprint::features(&base), Fingerprint::features(&offered));
+        // In a student's copy, a generated id stays with its cell. The lecturer's text may have given it to another one.
+        new.iter_mut()
+            .zip(theirs)
+            .for_each(|(features, cell)| features.is_id_generated = has_generated_id(cell));
+        let (to_ours, to_theirs) =
+            (align(&old, &Fingerprint::features(&mine), &[]), align(&old, &new, known));
 
         let certainty = Certainty::new(&base, &offered, &to_theirs);
         let mut edited = ours.iter().zip(&to_ours.predecessors).filter_map(|(cell, old)| {
@@ -79,7 +85,10 @@ fn added_on_both_sides<'a>(
 
     // Cells that are scattered over a notebook are no neighbours, so without a common base their places say nothing.
     let has_no_base = to_ours.successors.is_empty();
-    let successors = align(&theirs, &ours, &[]).successors.into_iter().enumerate();
+    let successors = align(&Fingerprint::features(&theirs), &Fingerprint::features(&ours), &[])
+        .successors
+        .into_iter()
+        .enumerate();
     let pairs = successors.filter_map(|(new, successor)| {
         let (own, evidence) = successor?;
         let is_same =
@@ -116,7 +125,8 @@ impl<'a> Certainty<'a> {
         });
         let added = offered.iter().zip(&alignment.predecessors).filter(|(_, old)| old.is_none());
         let elsewhere = added.map(|(print, _)| &print.texts[0]).collect();
-        let (old_tasks, new_tasks) = (prose_above(base), prose_above(offered));
+        let [old_tasks, new_tasks] =
+            [base, offered].map(|cells| prose_above(cells.iter().map(|it| it.kind)));
         Self { base, offered, alignment, old_tasks, new_tasks, counts, counts_offered, elsewhere }
     }
 

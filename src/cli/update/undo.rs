@@ -146,5 +146,5 @@ fn merged_back(
         .with_texts_from([&as_raw, &[]]);
     let (merged, findings) =
         notebook::merge(&base, &now, &old, &Surroundings::default(), Purpose::Undo).ok()?;
-    Some((merged.bytes().ok()?, findings))
+    Some((merged.bytes(), findings))
 }

@@ -64,6 +64,7 @@ pub use jupyter_protocol::{CodeMirrorMode, LanguageInfo};
 pub use logging::log_to;
 pub use session::PROTOCOL;
 pub use socket_folder::SocketFolder;
+pub use widgets::quarto_document;
 pub use wire::{Codec, Message, Object};
 
 use execute::{Barrier, Executor};

@@ -62,7 +62,7 @@ impl<'a> RequestIo<'a> {
     }
 
     fn media(&self, kind: &str, mut media: Media, id: Option<&str>) {
-        if !self.silent {
+        if !self.silent && !widgets::is_view_for_quarto(&media) {
             widgets::name_view(&mut media, self.has_audience(), &self.kernel.session);
             // Notebooks may still contain outputs of an earlier kernel, with the same ids.
             let transient =

@@ -7,6 +7,7 @@ use crate::session::{Session, object};
 use crate::wire::{Message, Object};
 use serde_json::{Value, json};
 use std::collections::VecDeque;
+use std::path::{Path, PathBuf};
 
 /// The target that front ends register for widgets.
 pub const TARGET: &str = "jupyter.widget";
@@ -49,6 +50,17 @@ pub fn name_view(media: &mut Media, is_watched: bool, session: &Session) {
     {
         view["model_id"] = json!(session.unique(id));
     }
+}
+
+/// The file that Quarto is rendering, if Quarto has started this kernel.
+pub fn quarto_document() -> Option<PathBuf> {
+    let [folder, name] = ["QUARTO_DOCUMENT_PATH", "QUARTO_DOCUMENT_FILE"].map(std::env::var_os);
+    Some(Path::new(&folder?).join(name?))
+}
+
+/// Whether an output is a widget for Quarto, which would make a second figure of the sentence that stands for it.
+pub fn is_view_for_quarto(media: &Media) -> bool {
+    media.data.contains_key(VIEW) && quarto_document().is_some()
 }
 
 /// If `request` updates a widget, the `echo_update` that tells other browser windows about the change.

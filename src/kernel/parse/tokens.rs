@@ -31,6 +31,15 @@ pub fn strings(text: &str) -> Vec<Range<usize>> {
     tokens(text).into_iter().filter(|(kind, _)| kinds.contains(kind)).map(|it| it.1).collect()
 }
 
+/// The ranges of the comments.
+pub fn comments(text: &str) -> Vec<Range<usize>> {
+    tokens(text)
+        .into_iter()
+        .filter(|(kind, _)| *kind == SyntaxKind::COMMENT)
+        .map(|it| it.1)
+        .collect()
+}
+
 /// The lines of a text with their line ends, each with whether it begins inside a string literal.
 pub fn lines(text: &str) -> Vec<(&str, bool)> {
     let (mut strings, mut start) = (strings(text).into_iter().peekable(), 0);

@@ -35,16 +35,27 @@ impl Originals {
         path.to_str().map_or(Ok(()), |path| fs::write(record, path))
     }
 
+    /// The paths that have been changed, each with the place of its original.
+    ///
+    /// # Errors
+    /// A record cannot be read.
+    pub fn changed(&self) -> io::Result<Vec<(PathBuf, PathBuf)>> {
+        let entries = self.0.read_dir().into_iter().flatten().flatten();
+        let records = entries.map(|it| it.path()).filter(|it| it.extension().is_some());
+        let read =
+            |it: PathBuf| Ok((PathBuf::from(fs::read_to_string(&it)?), it.with_extension("")));
+        records.map(read).collect()
+    }
+
     /// Undoes the changes, and removes the folder. Returns whether there has been any effect.
     ///
     /// # Errors
     /// A file cannot be put back.
     pub fn put_back(&self) -> io::Result<bool> {
-        let Ok(entries) = self.0.read_dir() else { return Ok(false) };
-        let records = entries.flatten().map(|it| it.path()).filter(|it| it.extension().is_some());
-        let read =
-            |it: PathBuf| Ok((PathBuf::from(fs::read_to_string(&it)?), it.with_extension("")));
-        let mut changed: Vec<_> = records.map(read).collect::<io::Result<_>>()?;
+        if !self.0.is_dir() {
+            return Ok(false);
+        }
+        let mut changed = self.changed()?;
         changed.sort();
 
         // A new folder comes after its files, and stays if it has others.

@@ -4,7 +4,6 @@ import html
 import json
 import os
 import subprocess
-import sys
 import tempfile
 import uuid
 from pathlib import Path
@@ -15,10 +14,7 @@ import pytest
 from election import BROKEN, ELECTION, TWO_LEADERS
 from nbformat.v4 import new_code_cell, new_notebook, new_output
 from one_kernel import OneKernel
-from programs import pillars
-
-sys.path.insert(0, str(Path(__file__).parents[3] / "src/python"))
-from pillars_kernel.lectures.public_notebook import PublicNotebook
+from programs import pillars, rendition
 
 pytestmark = pytest.mark.run
 
@@ -144,7 +140,8 @@ class SavedMoves(OneKernel):
             ran = subprocess.run(command, capture_output=True, text=True, check=False)
             assert ran.returncode == 0, ran.stderr
 
-            public = PublicNotebook(path).content().decode()
+            rendition(form="site", paths=[path], folder=path.parent / "public")
+            public = next(path.parent.glob("public/**/*.ipynb")).read_text()
             assert [cell.outputs for cell in nbformat.reads(public, 4).cells] == unplayed
             assert "pillars_state" not in public
 

@@ -114,7 +114,7 @@ class CourseSite(Reader):
 
 def test_notebooks_of_the_same_name_get_different_addresses(tmp_path: Path) -> None:
     files = [write(tmp_path / it) for it in ("a/05-quorums.ipynb", "b/05-quorums.ipynb", "06-cap.ipynb", "own.ipynb")]
-    pages = contents.book(None, [*files, ROOT / "notebooks/06-cap.ipynb"], None, has_guides=False)[0].notebooks
+    pages = contents.book(None, [*files, ROOT / "notebooks/06-cap.ipynb"], None, has_guides=False).notebooks
     assert [Path(it.name).name for it in pages] == ["05-quorums", "05-quorums-2-2", "06-cap-2", "own", "06-cap"]
 
 

@@ -1,12 +1,21 @@
 """Every slide of the core chapters fits, is legible from the back row, and needs no network."""
 
+import re
+
 import nbformat
 import pytest
+from programs import ROOT
 from slides import measured
-from test_decks import core_chapters
 from test_slides import Exporting
 
 pytestmark = pytest.mark.lectures
+
+
+def core_chapters():
+    weeks = (ROOT / "docs/chapters.md").read_text().partition("**Twelve weeks**")[2].partition("**Six weeks**")[0]
+    numbers = ", ".join(re.findall(r"^\| \d+ \| (.*?) \|", weeks, re.MULTILINE)).split(", ")
+    chapters = {path.name.partition("-")[0].removeprefix("0"): path for path in ROOT.glob("notebooks/*.ipynb")}
+    return [chapters[number] for number in numbers]
 
 
 class CoreDecks(Exporting):

@@ -9,10 +9,10 @@ import pytest
 from copies import append, contents, editing, prose, texts, update
 from programs import ROOT, passes, pillars
 
-RELEASES = ["562a148", "9d55347", "963ef7fb", "b2494e70", "c259563b", "86bfbf12", "70ca1fa2"]
+RELEASES = ["562a148", "9d55347", "963ef7fb", "b2494e70", "c259563b", "86bfbf12", "70ca1fa2", "3837a991"]
 # .ci/run takes the first release with exercises in every chapter, and the latest one.
 EACH_RELEASE = [
-    pytest.param(it, marks=pytest.mark.run if it in ("9d55347", "70ca1fa2") else pytest.mark.older) for it in RELEASES
+    pytest.param(it, marks=pytest.mark.run if it in ("9d55347", "3837a991") else pytest.mark.older) for it in RELEASES
 ]
 
 

@@ -1,13 +1,12 @@
 """The handout as poppler reads it, and the same content in LaTeX."""
 
 import base64
+import os
 import subprocess
-import sys
 
 import nbformat
 import pytest
 from nbformat.v4 import new_markdown_cell, new_notebook, new_output
-from programs import ROOT
 from test_slides import Exporting, code, stepper
 
 pytestmark = pytest.mark.lectures
@@ -65,10 +64,10 @@ class Handout(Exporting):
     def test_only_an_unchanged_handout_is_replaced(self):
         nbformat.write(self.lecture(), self.folder / "week.ipynb")
         pdf = self.folder / "week.pdf"
-        command = [sys.executable, "-m", "pillars_kernel.lectures", "handout", self.folder / "week.ipynb"]
+        command = [os.environ["PILLARS_PROGRAM"], "handout", self.folder / "week.ipynb"]
 
         def run():
-            return subprocess.run(command, cwd=ROOT / "src/python", capture_output=True, text=True, check=False)
+            return subprocess.run(command, capture_output=True, text=True, check=False)
 
         self.assertEqual([run().returncode, run().returncode], [0, 0])
         self.assertEqual(subprocess.run(["pdfinfo", pdf], capture_output=True, check=True).stderr, b"")

@@ -7,12 +7,10 @@ import subprocess
 import sys
 from pathlib import Path
 
-import nbformat
 import pytest
 from playwright.sync_api import expect, sync_playwright
-from programs import ROOT, passes, pillars
+from programs import ROOT, passes
 from test_browser import QUIET, browser
-from test_deck_files import Talk, slide
 
 pytestmark = pytest.mark.lectures
 
@@ -62,38 +60,6 @@ def test_without_a_network_there_is_help_and_otherwise_one_sentence(ada, tmp_pat
     said = ada.runs("slides", ".", status=1, **offline)
     log = re.fullmatch(r"pillars: .*check the network connection.*details are in (.*)\)", said.splitlines()[-1])
     assert log and "ERROR" in Path(log[1]).read_text(), said
-
-
-def test_a_check_fetches_only_the_parsers_and_only_if_it_lacks_them(ada, tmp_path):
-    def check(file, **options):
-        shutil.copy(file, executed)
-        return ada.runs("check", file, "--executed", executed, **options)
-
-    offline = {"PIP_NO_INDEX": "1", "UV_OFFLINE": "1", "UV_NO_CACHE": "1"}
-    home, environments = {"PILLARS_HOME": str(tmp_path / "data")}, tmp_path / "data/python"
-    talk, plain, executed = Talk(tmp_path), tmp_path / "plain.ipynb", tmp_path / "executed"
-    executed.mkdir()
-    talk.notebook.cells[1].source = 'println!("share: 0.4125");'
-    nbformat.write(talk.notebook, plain)
-    pillars("accept", plain)
-    talk.notebook = nbformat.read(plain, 4)
-    # This is how nbconvert marks a cell that it has run.
-    talk.notebook.cells[1].metadata["execution"] = {"shell.execute_reply": "2027-01-01T00:00:00Z"}
-    nbformat.write(talk.notebook, plain)
-
-    talk.text.write_text(slide("A", "cell: run"))
-    talk.notebook.cells[0].source += ' <span data-tie="share: #; in run">0.4125</span>'
-    nbformat.write(talk.notebook, talk.file)
-
-    check(plain, **home, **offline)
-    check(talk.file, **home, **offline, PATH=f"{Path(sys.executable).parent}:{os.environ['PATH']}")
-    assert not environments.exists()
-    assert check(talk.file, status=1, **home, **offline).count("check the network connection") == 1
-
-    check(talk.file, **home)
-    check(talk.file, **home, **offline)
-    installed = {it.name for it in environments.glob("*/lib/*/site-packages/*")}
-    assert "markdown_it" in installed and installed.isdisjoint({"jupyterlab", "nbconvert", "sphinx"})
 
 
 def test_one_environment_serves_slides_handouts_books_and_homework(ada):

@@ -2,6 +2,7 @@
 
 import base64
 import gzip
+import hashlib
 import io
 import json
 import os
@@ -17,12 +18,17 @@ import nbformat
 import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_output, new_raw_cell
 from programs import ROOT, passes, pillars
-from test_private_notes import MARKERS
-
-# isort: split
-from pillars_kernel.lectures.edits import hash_of_code
 
 pytestmark = pytest.mark.book
+
+# tests/lecture/notes.rs tries many more.
+MARKERS = [
+    "### Private notes",
+    "## Prviate ntoes",
+    "**Private notes**",
+    "> [!NOTE] Private note:",
+    "<!-- private note -->",
+]
 
 ACTOR = """data! { #[derive(Default)] struct Keeper { value: Option<i64> } }
 impl Actor for Keeper {
@@ -177,7 +183,8 @@ class Course:
         shown = {"open": self.open("saved edit"), "quiet": saved, "hidden": saved}
         runs = [{"id": name, "outputs": printed(text)} for name, text in shown.items()]
         records = [{**edit, "cells": runs} for edit in edits]
-        self.write("broken/week1.json", json.dumps({"version": 1, "code": hash_of_code(cells), "edits": records}))
+        code_hash = hashlib.sha256("\0".join(it.source for it in cells if it.cell_type == "code").encode()).hexdigest()
+        self.write("broken/week1.json", json.dumps({"version": 1, "code": code_hash, "edits": records}))
         self.write(
             "slides/week1.md",
             f"## {self.open('slide')}\n```slide\ncell: drawn\n```\n### Private notes\n{self.secret('deck')}\n"
@@ -219,7 +226,7 @@ class Course:
             f"```rust\n//| echo: false\nlet _{self.secret('code without echo')} = 1;\n```",
             f'```rust\nlet mine = 0;\n{solution}\nexercise("One.", mine == 1);\n```',
             f'```rust\n//| tags: [show-solution]\nlet mine = 0;\n{released}\nexercise("Two.", mine == 2);\n```',
-            self.note("typed note"),
+            f"### Private notes\n\n{self.secret('typed note')}",
             cell("label: fig-exam", "code in a note"),
             f"**Exercise.** {self.secret('exercise in a note')}",
             f"**Break it.**\n\n```diff\n-let mine = 0;\n+let mine = 3; // {self.secret('edit in a note')}\n```",
@@ -227,6 +234,8 @@ class Course:
         ]
         self.write("week2.md", "\n\n".join(parts))
         pillars("accept", self.notebooks / "week2.md")
+        # Private code replaces a function of this board, so its saved output must come from the students' version.
+        pillars("accept", self.notebooks / "boards.ipynb")
 
     def plant_notebooks(self):
         for name in ("exam", "drafts/week9", "solutions/sheet", "store/solved/2", "class/handout"):
@@ -258,8 +267,8 @@ def texts_in(name, content):
 
 
 def lectures(*arguments):
-    command = [sys.executable, "-m", "pillars_kernel.lectures", *arguments]
-    return subprocess.run(command, cwd=ROOT / "src/python", capture_output=True, text=True, check=False)
+    command = [os.environ["PILLARS_PROGRAM"], *arguments]
+    return subprocess.run(command, capture_output=True, text=True, check=False)
 
 
 @pytest.mark.parametrize("seed", [1, 2])
@@ -310,8 +319,13 @@ def test_a_lecturer_can_export_what_is_private_for_herself(tmp_path):
     own = (tmp_path / "week1.private.slides.html").read_text()
     assert [it for it in ("deck", "note in prose", "solution", "input", "output") if words[it] not in own] == []
 
-    for named, place in [("exam.ipynb", "deck of exam"), ("drafts", "drafts/week9"), ("SOLUTION.ipynb", "SOLUTION")]:
+    for named, place in [("exam.ipynb", "deck of exam"), ("drafts", "drafts/week9")]:
         assert words[place] in Path(lectures("slides", course.notebooks / named).stdout.strip()).read_text()
+
+    # The slides of an assignment would have its solutions, so they must be asked for.
+    assert "--private" in lectures("slides", course.notebooks / "SOLUTION.ipynb").stderr
+    own = Path(lectures("slides", "--private", course.notebooks / "SOLUTION.ipynb").stdout.strip())
+    assert words["SOLUTION"] in own.read_text()
 
     lectures("handout", "--all-solutions", course.notebooks / "week1.ipynb")
     printed = passes("pdftotext", course.notebooks / "week1.solutions.pdf", "-")

@@ -1,22 +1,20 @@
-"""A lecture in a Markdown file: its notebook, the versions that are checked, and what its exports show."""
+"""`pillars accept` and `pillars check` on a lecture: its notebook, its versions, its ties and its deck.
 
+tests/lecture has the tests that need no kernel."""
+
+import os
+import shutil
+import subprocess
+
+import jupytext
 import nbformat
+import pypandoc
 import pytest
-from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
-from programs import ROOT
-from test_ties import pillars
-
-# isort: split
-from pillars_kernel.lectures.authoring import write_text
-from pillars_kernel.lectures.deck import Deck
-from pillars_kernel.lectures.handout import Handout
-from pillars_kernel.lectures.pages import with_choices
-from pillars_kernel.lectures.portable import DOLLAR, plain_prices, with_footnotes
-from pillars_kernel.lectures.script import Beside
+from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_raw_cell
+from programs import rendition
 
 pytestmark = pytest.mark.run
 
-QUEUES = ROOT / "notebooks/short/queues.ipynb"
 EXERCISE = """let mine = 0;
 // BEGIN SOLUTION
 let mine = 21;
@@ -66,9 +64,11 @@ def replace(file, old, new):
     file.write_text(file.read_text().replace(old, new))
 
 
-def says(status, words, *arguments):
-    ended, said = pillars(*arguments)
-    assert ended == status and words in said, said
+def says(status, words, *arguments, **variables):
+    command = [os.environ["PILLARS_PROGRAM"], *arguments]
+    ran = subprocess.run(command, capture_output=True, text=True, check=False, env=os.environ | variables)
+    said = ran.stdout + ran.stderr
+    assert ran.returncode == status and words in said, said
     return said
 
 
@@ -80,7 +80,7 @@ def test_the_notebook_follows_its_text_and_no_edit_is_overwritten(text):
     says(0, "ring.ipynb: unchanged", "accept", text.parent)
     before = nbformat.read(notebook, 4).cells
     assert not any("line" in cell for cell in before)
-    assert all(it in "".join(cell.source for cell in before) for it in (">21</span>", DOLLAR, "<sup>1</sup> From"))
+    assert all(it in "".join(cell.source for cell in before) for it in (">21</span>", "&#36;", "<sup>1</sup> From"))
 
     replace(text, "**Predict.** How many", "```rust\nlet _more = 1;\n```\n\n**Predict.** So how many")
     for command in ("check", "handout", "book"):
@@ -89,17 +89,19 @@ def test_the_notebook_follows_its_text_and_no_edit_is_overwritten(text):
     assert [it.id for it in nbformat.read(notebook, 4).cells if it.id != "let-more"] == [it.id for it in before]
 
     replace(notebook, "A ring", "Her ring")
-    says(0, "is used in place of", "accept", text)
-    replace(text, "A ring", "His ring")
     saved = notebook.read_bytes()
     for command in ("accept", "check", "slides"):
-        says(1, "were edited, so neither is changed", command, text)
-    assert notebook.read_bytes() == saved and "His ring" in text.read_text()
+        says(1, "ring.md lacks that edit", command, text)
+    assert notebook.read_bytes() == saved
+    says(0, "ring.ipynb: saved", "accept", "--keep", "text", text)
+    assert "Her ring" not in notebook.read_text()
 
 
-def test_a_notebook_of_the_same_name_is_not_replaced(text):
-    nbformat.write(new_notebook(cells=[new_code_cell("1")]), text.with_suffix(".ipynb"))
-    says(1, "was not made from", "accept", text)
+def test_a_folder_fails_while_a_lecture_in_it_has_never_been_accepted(text):
+    nbformat.write(new_notebook(cells=[new_markdown_cell("Welcome.")]), text.with_name("first.ipynb"))
+    for command in ("accept", "check"):
+        says(1, f"pillars accept {text}", command, text.parent)
+    assert not text.with_suffix(".ipynb").exists()
 
 
 @pytest.mark.parametrize(
@@ -128,7 +130,7 @@ def test_a_starter_must_run_and_a_failed_lecture_does_not_hold_up_the_others(tex
     other = text.with_name("other.md")
     other.write_text(LECTURE.replace("let mine = 0;\n", ""))
     said = says(1, "it needs a first try above", "accept", other, text)
-    assert "[E0425] (line 1)" in said
+    assert "[E0425] (line 30 of the text)" in said
     assert (text.parent / "broken/ring.json").exists() and not other.with_suffix(".ipynb").exists()
 
 
@@ -149,54 +151,88 @@ def test_the_notation_works_in_a_notebooks_cells(tmp_path):
 
     notebook = nbformat.read(file, 4)
     assert [it.id for it in notebook.cells] == ["question", "key", "count", "worked-count"]
-    assert "<li>Many</li><li>Few</li>" in with_choices(notebook.cells[0]).source
-    assert "quote: **Predict.**\nchoices: yes" in write_text(file, notebook).read_text()
+    page = rendition(form="page", path=file, notebook=file.read_text())
+    assert "<li>Many</li><li>Few</li>" in page["cells"][0]["source"]
+    says(0, "ring.md", "slides", "--text", file)
+    assert "quote: **Predict.**\nchoices: yes" in (tmp_path / "slides/ring.md").read_text()
 
 
-def short_lecture():
-    return nbformat.read(QUEUES, 4)
+def test_the_saved_outputs_are_those_that_students_get(tmp_path):
+    text, private = tmp_path / "ring.md", "```rust\n//| tags: [private]\nlet answer = 4711;\n```"
+    text.write_text(f"```rust\nlet answer = 1234;\n```\n\n{private}\n\n```rust\nanswer\n```\n")
+    says(0, "saved", "accept", text)
+    says(0, "unchanged", "check", text)
+    file = text.with_suffix(".ipynb")
+    page = rendition(form="page", path=file, notebook=file.read_text())
+    assert page["cells"][-1]["outputs"][0]["data"]["text/plain"] == "1234" and "4711" not in str(page)
 
 
-def test_the_first_deck_has_all_that_was_typed():
-    beside = Beside.of(QUEUES, short_lecture())
-    slides = [(it.title, str(it.cells)) for it in Deck(short_lecture().cells, "queues", beside).slides]
-    for title, *shown in [
-        ("Why a busy server is slow", "A shop's server needs"),
-        ("A model of the server: The answer", "'**C.** It more than doubles"),
-        ("The wait grows steeply with the load: After the change", "<img"),
-        ("A rush hour", "<pillars-live-", "**Figure 2.**"),
-        ("An exercise", "The shop promises"),
-        ("Where to go from here: Sources", "J. D. C. Little"),
-    ]:
-        assert any(title == it and all(words in cells for words in shown) for it, cells in slides), title
-
-
-@pytest.mark.parametrize(("solutions", "tells"), [("end", True), ("omit", False)])
-def test_a_handout_without_solutions_does_not_answer_a_prediction(solutions, tells):
-    printed = str(Handout(solutions=solutions).preprocess(short_lecture(), {})[0].cells)
-    assert [it in printed for it in ("wait at 90 a second", "The traffic has grown by only")] == [tells] * 2
-    assert "<pillars-live-" in printed
-
-
-@pytest.mark.parametrize(
-    "marked",
-    [
-        "The book costs @40 and the notes @5.",
-        "It costs @5 for $n$ nodes, or @0.10 a $2 k$ bytes.",
-        "From @5-@10, and @1,000.",
-        "$2 x$, $ 2 x $, $$4 + 5$$, $x$2, `$1 $2` and \\$3 have no prices.",
-        "```sh\necho $1 $2\n```",
-    ],
-)
-def test_a_price_is_no_formula(marked):
-    expected = marked.replace("@", DOLLAR)
-    assert plain_prices(marked.replace("@", "$")) == plain_prices(expected) == expected
-
-
-def test_footnotes_are_numbered_across_cells():
-    texts = ["Old.[^b] Older.[^a] `[^a]` [^none]", "[^a]: First.\n[^b]: Second."]
-    cells = with_footnotes([new_markdown_cell(it, id=f"c{at}") for at, it in enumerate(texts)])
-    assert [it.source for it in cells] == [
-        "Old.<sup>[2](#cell-id=c1)</sup> Older.<sup>[1](#cell-id=c1)</sup> `[^a]` [^none]",
-        "<sup>1</sup> First.\n\n<sup>2</sup> Second.",
+def test_check_fails_until_accept_has_updated_a_tied_number(tmp_path):
+    file, report = tmp_path / "talk.ipynb", tmp_path / "report.xml"
+    cells = [
+        new_code_cell('println!("slow pages: 63 %");', id="tail"),
+        new_markdown_cell("{{slow pages: #}}", id="text"),
     ]
+    nbformat.write(new_notebook(cells=cells), file)
+    says(0, "saved", "accept", file)
+    says(0, "unchanged", "check", file)
+
+    # The author changes the experiment, runs it and saves the notebook.
+    replace(file, "63 %", "87 %")
+    sentence = "cell 2 (id text): the text says 63, and the run gives 87"
+    says(1, sentence, "check", "--junit", report, file)
+    assert sentence in report.read_text()
+    says(0, sentence, "accept", file)
+    assert ">87</span>" in file.read_text()
+    says(0, "unchanged", "check", file)
+
+    replace(file, '"id": "tail"', '"id": "renamed"')
+    says(0, "has no source", "accept", file)
+    says(1, "has no source", "check", file)
+
+
+def test_the_check_of_a_deck_needs_no_python_and_fails_for_a_lost_slide(tmp_path):
+    file, report, programs = tmp_path / "talk.ipynb", tmp_path / "report.xml", tmp_path / "bin"
+    (tmp_path / "slides").mkdir()
+    (tmp_path / "slides/talk.md").write_text("## {{mean wait: #}}\n```slide\ncell: run\n```\n")
+    programs.mkdir()
+    for name in ("python", "python3"):
+        (programs / name).symlink_to(shutil.which("false"))
+    without_python = {"PATH": f"{programs}:{os.environ['PATH']}"}
+
+    for words, status, said in [("mean wait", 0, "unchanged"), ("average wait", 1, "fits 0 places")]:
+        nbformat.write(new_notebook(cells=[new_code_cell(f'println!("{words}: 3");', id="run")]), file)
+        assert ("fits 0 places" in says(0, "saved", "accept", file, **without_python)) == status
+        says(status, said, "check", "--junit", report, file, **without_python)
+        assert ("fits 0 places" in report.read_text()) == status
+
+
+@pytest.mark.parametrize("form", ["md", "md:myst", "md:pandoc", "Rmd", "rs:percent", "rs:light"])
+def test_what_jupytext_writes_is_the_same_lecture(tmp_path, monkeypatch, form):
+    def tagged(cell, *tags):
+        cell.metadata.tags = [*tags]
+        return cell
+
+    cells = [
+        new_markdown_cell("# A ring\n\nOpen words, and $n$ nodes."),
+        tagged(new_markdown_cell("## Zebra in prose\n\nZebra again."), "private"),
+        new_markdown_cell("## More open words"),
+        tagged(new_raw_cell("Zebra in a raw cell"), "private"),
+        tagged(new_code_cell('println!("zebra in a solution");'), "solution"),
+        tagged(new_code_cell('println!("zebra in a cell");'), "remove-cell"),
+        tagged(new_code_cell('println!("zebra in a cell of R Markdown");'), "remove_cell"),
+        tagged(new_code_cell('println!("open {}", "zebra".len());'), "remove_input"),
+        tagged(new_code_cell('println!("{}bra", "ze");'), "remove_output"),
+        new_code_cell("let open = 1;\n\nopen + 1", metadata={"slideshow": {"slide_type": "slide"}}),
+    ]
+    kernel = {"name": "pillars", "language": "rust", "display_name": "Rust (Pillars)"}
+    notebook = new_notebook(cells=cells, metadata={"kernelspec": kernel, "language_info": {"name": "rust"}})
+    monkeypatch.setenv("PATH", f"{os.path.dirname(pypandoc.get_pandoc_path())}:{os.environ['PATH']}")
+    text = tmp_path / f"ring.{form.partition(':')[0]}"
+    jupytext.write(notebook, text, fmt=form)
+
+    says(0, "saved", "accept", text)
+    file = text.with_suffix(".ipynb")
+    page = str(rendition(form="page", path=file, notebook=file.read_text()))
+    assert "zebra" not in page.lower()
+    assert all(it in page for it in ("Open words", "$n$", "More open words", "open 5", "open + 1", "'slide'"))

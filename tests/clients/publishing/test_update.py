@@ -9,7 +9,7 @@ import zipfile
 import nbformat
 import pytest
 from copies import append, contents, editing, prose, texts, update
-from programs import ROOT, passes, pillars
+from programs import ROOT, pack, passes, pillars
 
 pytestmark = pytest.mark.run
 
@@ -25,10 +25,6 @@ int rename(const char *from, const char *to) {
     return renameat(AT_FDCWD, from, AT_FDCWD, to);
 }
 """
-
-PACK = """import sys, pathlib
-from pillars_kernel.lectures.course_archive import write_archive
-write_archive(pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2]))"""
 
 
 def code(name, source, *tags):
@@ -152,7 +148,7 @@ def test_undo_keeps_what_was_written_after_the_update(term):
 def test_an_update_that_is_killed_at_any_point_is_finished_by_the_next(term, tmp_path):
     (tmp_path / "killer.c").write_text(KILLER)
     passes("cc", "-shared", "-fPIC", "-o", tmp_path / "killer.so", tmp_path / "killer.c")
-    passes(sys.executable, "-c", PACK, term.course, tmp_path / "course.zip", PYTHONPATH=str(ROOT / "src/python"))
+    pack(term.course, tmp_path / "course.zip")
     before = contents(term.copy)
     shutil.copytree(term.copy, tmp_path / "start")
     term.update()
@@ -264,7 +260,7 @@ def test_a_read_only_folder_is_skipped_and_named(term):
 
 def test_an_update_that_runs_out_of_space_frees_what_it_took(term, tmp_path):
     append(term.hers, "law", " long" * 100_000)
-    passes(sys.executable, "-c", PACK, term.course, tmp_path / "course.zip", PYTHONPATH=str(ROOT / "src/python"))
+    pack(term.course, tmp_path / "course.zip")
     before = sorted(term.copy.rglob("*"))
     limited = 'trap "" XFSZ; ulimit -f 100; ! "$PILLARS_PROGRAM" update "$0" --from "$1"'
     passes("sh", "-c", limited, term.copy, tmp_path / "course.zip")
@@ -274,12 +270,12 @@ def test_an_update_that_runs_out_of_space_frees_what_it_took(term, tmp_path):
 def committed_archive(course, name, day):
     """Commits the course, and packs a clone with only that commit, as a workflow does."""
     author = {f"GIT_{who}_{what}": "ada@example.org" for who in ("AUTHOR", "COMMITTER") for what in ("NAME", "EMAIL")}
-    append(course / "notebooks/00-first.ipynb", next(iter(texts(course / "notebooks/00-first.ipynb"))), f" {name}")
+    (course / "notebooks/README.md").write_text(f"This is the {name} edition.\n")
     passes("git", "add", ".", cwd=course)
     passes("git", "commit", "-m", name, cwd=course, GIT_COMMITTER_DATE=f"2026-03-{day}T12:00:00Z", **author)
     clone, archive = course.with_name(name), course.with_name(f"{name}.zip")
     passes("git", "clone", "--depth=1", course.as_uri(), clone)
-    passes(sys.executable, "-c", PACK, clone, archive, PYTHONPATH=str(ROOT / "src/python"))
+    pack(clone, archive)
     return archive
 
 

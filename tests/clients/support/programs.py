@@ -1,8 +1,10 @@
 """Other programs, and the files that they give to tests."""
 
+import json
 import os
 import shutil
 import subprocess
+import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).parents[3]
@@ -35,3 +37,18 @@ def with_node_modules(folder):
 def without_pngs(outputs):
     """A saved PNG may lack the palette of a new one. `pillars check` compares their pixels."""
     return [{**it, "data": {**it.data, "image/png": ""}} if "image/png" in it.get("data", {}) else it for it in outputs]
+
+
+def rendition(**request):
+    """What the program gives to the exporters and to the book."""
+    command, given = [os.environ["PILLARS_PROGRAM"], "rendition"], json.dumps(request, default=str)
+    ran = subprocess.run(command, input=given, capture_output=True, text=True, check=False)
+    assert ran.returncode == 0, ran.stderr
+    return json.loads(ran.stdout)
+
+
+def pack(course, archive):
+    """Writes course.zip, as the book does."""
+    with tempfile.TemporaryDirectory() as folder:
+        notebooks = sorted(course.glob("notebooks/**/*.ipynb"))
+        rendition(form="site", paths=notebooks, folder=folder, archive_of=course.resolve(), archive=archive)

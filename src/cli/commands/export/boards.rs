@@ -4,16 +4,16 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Context as _, Result, anyhow, ensure};
+use pillars_lecture::document::Document;
+use pillars_lecture::edits::Edit;
 use pillars_parse::code;
 use serde_json::{Map, Value, json};
 
 use super::{cells, program, scopes};
-use crate::notebook::document::Document;
-use crate::notebook::edits;
 
 /// The source, and for each board its versions: the number of a program, and the edit, which the first lacks.
 pub fn program(document: &Document, ids: &[String]) -> Result<Value> {
-    let edits = edits::of(document)?;
+    let edits = Edit::all(document)?;
     let (mut modules, mut boards) = (Vec::<String>::new(), Map::new());
     for id in ids {
         let at = document.cells().iter().position(|cell| cell["id"] == **id);

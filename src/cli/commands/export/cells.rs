@@ -10,7 +10,7 @@ use pillars_parse::directives::{take_commands, with_negations};
 use pillars_parse::places::with_line_and_file;
 use pillars_parse::{Item, Joined, Kind, Statement, Unloadable, macros, nesting};
 
-use crate::notebook::document::{Document, cell_name, has_tag};
+use pillars_lecture::document::{Document, cell_name, has_tag};
 
 /// The name of a `main` that the notebook defines.
 const MAIN: &str = "notebook_main";

@@ -3,15 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use pillars_lecture::document::has_tag;
 use serde_json::{Value, json};
 
+use super::texts::Texts;
 use super::{answer, code, prose};
-use crate::notebook::document::has_tag;
 use crate::update::cell::{EARLIER, NEW_VERSION, source};
 use crate::update::folder::Folder;
 use crate::update::notebook;
 
 const STARTER: &str = "// your answer";
+/// Tasks with this text differ only in their first word and in their last.
+const SIMILAR: &str = "what is the mean wait of the queue when its load is";
 
 pub struct Random(u64);
 
@@ -123,18 +126,28 @@ pub struct Lecturer {
     tags: bool,
     /// Changes with each edition, for the tools that make new ids.
     edition: u64,
+    /// Her folder, if she writes Markdown.
+    texts: Option<Texts>,
 }
 
 impl Lecturer {
-    pub fn new(mut random: Random) -> Self {
+    pub fn new(mut random: Random, writes_markdown: bool) -> Self {
         let ids = if random.below(3) == 0 { Ids::Kept } else { Ids::any(&mut random) };
         let tags = random.below(2) == 0;
-        let mut lecturer = Self { random, lectures: BTreeMap::new(), ids, tags, edition: 0 };
+        let texts = writes_markdown.then(|| Texts::new(random.below(2) == 0, random.below(3) == 0));
+        let mut lecturer = Self { random, lectures: BTreeMap::new(), ids, tags, edition: 0, texts };
         for name in ["week1.ipynb", "week2.ipynb"] {
             let lecture = lecturer.lecture();
             lecturer.lectures.insert(name.to_owned(), lecture);
         }
+        lecturer.publish();
         lecturer
+    }
+
+    fn publish(&mut self) {
+        if let Some(texts) = &mut self.texts {
+            texts.publish(&self.lectures, || self.random.below(4) == 0);
+        }
     }
 
     fn lecture(&mut self) -> Vec<Value> {
@@ -156,12 +169,18 @@ impl Lecturer {
                 };
                 let starter =
                     if self.tags { answer(&second, &starter) } else { code(&second, &starter, "") };
+                let is_similar = self.texts.is_some() && random.below(2) == 0;
+                let text =
+                    if is_similar { format!("{SIMILAR} {}", random.word("load")) } else { text };
                 vec![prose(&first, &format!("{} {text}", random.word("task"))), starter]
             }
         }
     }
 
     pub fn files(&self) -> BTreeMap<String, Vec<u8>> {
+        if let Some(texts) = &self.texts {
+            return texts.files.clone();
+        }
         let mut random = Random::new(self.edition);
         let file = |(name, cells): (&String, &Vec<Value>)| {
             let mut root = json!({ "cells": cells, "metadata": {}, "nbformat": 4 });
@@ -179,6 +198,7 @@ impl Lecturer {
     pub fn change(&mut self) -> String {
         self.edition += 1;
         let done = Vec::from_iter((0..=self.random.below(4)).map(|_| self.change_once()));
+        self.publish();
         format!("{} with ids {:?}", done.join(", "), self.ids)
     }
 
@@ -188,6 +208,8 @@ impl Lecturer {
         let cells = self.lectures.get_mut(&name).unwrap();
         let (at, passage) = (random.below(cells.len()), any_passage(cells, random));
         let is_exercise = source(&cells[passage.start]).starts_with("task");
+        // Nobody could tell a similar task that replaces another from a correction.
+        let may_go = !source(&cells[passage.start]).contains(SIMILAR);
 
         let what = match random.below(24) {
             0..=6 => {
@@ -208,13 +230,13 @@ impl Lecturer {
                     .splice(passage.start + 1..passage.end - 1, [prose(&random.word("id"), &hint)]);
                 "gives a hint"
             }
-            9 if is_exercise && self.tags && passage.len() == 2 => {
+            9 if is_exercise && may_go && self.tags && passage.len() == 2 => {
                 cells[passage.start]["source"] =
                     json!(format!("{} {}", random.word("task"), random.sentence("word")));
                 cells[passage.start + 1]["source"] = json!(STARTER);
                 "writes another exercise into the same cells"
             }
-            10..=12 if cells.len() > 5 => {
+            10..=12 if may_go && cells.len() > 5 => {
                 cells.drain(passage);
                 "deletes"
             }
@@ -298,7 +320,8 @@ impl Student {
     fn change_once(&mut self, cells: &mut Vec<Value>) -> &'static str {
         let random = &mut self.random;
         let (at, passage) = (random.below(cells.len()), any_passage(cells, random));
-        let task = source(&cells[passage.start]).split(' ').next().unwrap().to_owned();
+        let mut words = source(&cells[passage.start]).split_whitespace();
+        let task = words.find(|word| word.starts_with("task")).unwrap_or_default().to_owned();
         let starter = passage
             .clone()
             .find(|&at| cells[at]["cell_type"] == "code" && task.starts_with("task"));

@@ -1,7 +1,8 @@
 //! Small cases with their right results.
 
+use pillars_lecture::document::has_tag;
+
 use super::*;
-use crate::notebook::document::has_tag;
 use crate::update::decks::{self, Deck};
 use crate::update::fingerprint::Version;
 use crate::update::stale;

@@ -164,13 +164,26 @@ impl History<'_> {
 
 #[test]
 fn no_text_is_lost_no_answer_leaves_its_task_and_no_correction_is_missed() {
-    let histories = std::env::var("HISTORIES").map_or(200, |count| count.parse().unwrap());
+    let events = play(200, false);
+    let rare =
+        [Event::Conflict, Event::StaysDeleted, Event::LeftOut, Event::TaskStays, Event::SetAside];
+    assert!(rare.iter().all(|it| events.contains(it)), "{events:?}");
+}
+
+#[test]
+fn the_same_holds_for_lectures_in_markdown() {
+    assert!(play(40, true).contains(&Event::Conflict));
+}
+
+/// Returns the events that the reports have named.
+fn play(histories: u64, writes_markdown: bool) -> BTreeSet<Event> {
+    let histories = std::env::var("HISTORIES").map_or(histories, |count| count.parse().unwrap());
     let mut counts = Counts::default();
     for seed in 0..histories {
         let (place, mut random) = (tempfile::tempdir().unwrap(), Random::new(seed));
         let mut history = History {
             folder: Folder::new(place.path()),
-            lecturer: Lecturer::new(Random::new(!seed)),
+            lecturer: Lecturer::new(Random::new(!seed), writes_markdown),
             student: Student::new(Random::new(seed ^ 0x5555_5555)),
             reported: BTreeSet::new(),
             log: vec![format!("history {seed}")],
@@ -188,7 +201,5 @@ fn no_text_is_lost_no_answer_leaves_its_task_and_no_correction_is_missed() {
     let Counts { merged, left, events } = counts;
     println!("{merged} notebooks were merged, and {left} were left as they were");
     assert!(left * 20 < merged, "{left} were left, and {merged} merged");
-    let rare =
-        [Event::Conflict, Event::StaysDeleted, Event::LeftOut, Event::TaskStays, Event::SetAside];
-    assert!(rare.iter().all(|it| events.contains(it)), "{events:?}");
+    events
 }

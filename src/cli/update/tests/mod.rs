@@ -4,7 +4,9 @@ mod authors;
 mod examples;
 mod histories;
 mod shipped;
+mod texts;
 
+use pillars_lecture::document::Document;
 use serde_json::{Value, json};
 
 use super::cell::{id, source};
@@ -12,7 +14,6 @@ use super::cells::Purpose;
 use super::finding::{Event, Finding};
 use super::notebook::{self, Uncertain};
 use super::stale::Surroundings;
-use crate::notebook::document::Document;
 
 fn prose(id: &str, text: &str) -> Value {
     json!({ "cell_type": "markdown", "id": id, "metadata": {}, "source": text })

@@ -6,8 +6,9 @@ from nbconvert.exporters import HTMLExporter, LatexExporter, PDFExporter, Slides
 from traitlets.config import Config
 
 from .browser import browser, printed
+from .mistake import Mistake
 from .own_files import marked
-from .places import Incomplete, node_modules, templates
+from .places import node_modules, templates
 
 
 def settings() -> Config:
@@ -47,10 +48,10 @@ class HandoutPdf(WithOurTemplate, HTMLExporter):
 
     def from_notebook_node(self, nb: Any, resources: Any = None, **options: Any) -> tuple[bytes, Any]:
         if not browser():
-            raise Incomplete("a handout is printed by Chromium or Chrome: install one, or name it in PILLARS_BROWSER")
+            raise Mistake("a handout is printed by Chromium or Chrome: install one, or name it in PILLARS_BROWSER")
         page, resources = super().from_notebook_node(nb, resources, **options)
         if not (pdf := printed(page.encode(), {})):
-            raise Incomplete(f"{browser()} has not printed the handout: name another browser in PILLARS_BROWSER")
+            raise Mistake(f"{browser()} has not printed the handout: name another browser in PILLARS_BROWSER")
         resources["output_extension"] = ".pdf"
         return marked(pdf), resources
 

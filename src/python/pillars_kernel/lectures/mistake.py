@@ -1,5 +1,5 @@
-"""The error of a written slide, or of a number that is tied to the run."""
+"""Why nothing is exported."""
 
 
-class Mistake(Exception):
-    """What is wrong with a slide or a tie, and how to fix it."""
+class Mistake(SystemExit, Exception):
+    """Ends nbconvert with one sentence. JupyterLab's server catches it as any other error, and goes on."""

@@ -1,6 +1,7 @@
-"""What the templates for pages and slides need done to a notebook."""
+"""Replaces a notebook's cells by those that the program makes for a page, for slides or for a handout."""
 
 import base64
+import json
 import mimetypes
 import os
 import re
@@ -9,30 +10,20 @@ from typing import Any
 from urllib.parse import unquote
 
 from nbconvert.preprocessors import Preprocessor
+from nbformat import from_dict
+from traitlets import Unicode
 
-from .cells import changed, replace_cells
-from .course import course_of
-from .deck import Deck
-from .mistake import Mistake
 from .places import required_node_modules
-from .portable import with_footnotes, with_prices
-from .private import public_cells, tags_of
-from .script import Beside
-from .ties import with_numbers
-from .written import choices
-
-# Outputs that need a kernel or scripts from the network. A slider's figure is there without them.
-LIVE = ("application/vnd.jupyter.widget-view+json", "application/javascript")
-
-PREDICTION = re.compile(r"(?m)^\*\*Predict.*(\n.*\S.*)*")
+from .program import ask
 
 # The beginning of a picture in Markdown or HTML, and its address.
 PICTURE = re.compile(r"""(!\[[^\]]*\]\(|<img\s[^>]*?(?<=\s)src=)(<[^>]*>|"[^"]*"|'[^']*'|[^\s)>]+)""")
 
 
 def is_withheld(file: Path, resources: dict[str, Any]) -> bool:
-    """An export from a course is told its `public` files. That of a single file, which a lecturer has named, is not."""
-    return "public" in resources and file.exists() and file.resolve() not in resources["public"]
+    """An export from a course is told its public files. That of a single file, which a lecturer has named, is not."""
+    published = resources.get("request", {}).get("published")
+    return published is not None and str(file.resolve()) not in published
 
 
 def with_pictures(text: str, resources: dict[str, Any]) -> str:
@@ -52,47 +43,78 @@ def with_pictures(text: str, resources: dict[str, Any]) -> str:
     return PICTURE.sub(embedded, text)
 
 
-def with_choices(cell: Any) -> Any:
-    """Lists the choices of a prediction below its paragraph, since a page has no form for them."""
-    if cell.cell_type != "markdown" or not (lists := choices(cell)):
-        return cell
-    end = question.end() if (question := PREDICTION.search(cell.source)) else len(cell.source)
-    return changed(cell, source="\n\n".join([cell.source[:end], *lists, cell.source[end:]]))
-
-
 def licence_of(package: str) -> str:
     """The notice that goes with each copy of a package from npm."""
     terms = (required_node_modules() / package / "LICENSE").read_text("utf-8")
     return f"This page contains {package}, under the following licence.\n\n{terms}"
 
 
+def render(notebook: Any, resources: dict[str, Any], log: Any, **request: Any) -> None:
+    """nbconvert may have executed the notebook, so the program is given its content as well as its path."""
+    name = resources["metadata"].get("name") or "Notebook"
+    path = Path(resources["metadata"].get("path", ""), f"{name}.ipynb")
+    made = ask(**request | resources.get("request", {}), path=path, notebook=json.dumps(notebook))
+    for warning in made["warnings"]:
+        log.warning("%s: %s", name, warning)
+    resources["has_mistakes"] = made["has_mistakes"]
+    notebook.update(cells=from_dict(made["cells"]), nbformat_minor=5)
+
+    # nbconvert would embed the state of the widgets, which has the author's moves.
+    notebook.metadata.pop("widgets", None)
+    # For LaTeX, it has already taken the pictures out of all cells, including the private ones.
+    for group in ("outputs", "attachments"):
+        if isinstance(files := resources.get(group), dict) and files:
+            text = json.dumps(made["cells"], ensure_ascii=False)
+            resources[group] = {file: content for file, content in files.items() if Path(file).name in text}
+
+
+def prepare_html(notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
+    """Says what is missing before a template misses it, embeds pictures, and removes scripts from the network."""
+    # Templates name a file from the folder above the one that has `node_modules`.
+    resources["node_modules"] = "/".join(required_node_modules().parts[-2:])
+    resources["licence_of"] = licence_of
+    for cell in notebook.cells:
+        if cell.cell_type == "markdown":
+            cell.source = with_pictures(cell.source, resources)
+        for output in cell.get("outputs", []):
+            output.get("data", {}).pop("application/javascript", None)
+    # A page gets MathJax and Mermaid only if this needs them.
+    resources["content"] = str([(cell.source, cell.get("outputs")) for cell in notebook.cells])
+    return notebook, resources
+
+
 class Page(Preprocessor):
-    """Says what is missing before a template misses it, embeds pictures, and removes what needs a kernel."""
+    def preprocess(self, notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
+        render(notebook, resources, self.log, form="page")
+        return prepare_html(notebook, resources)
+
+
+class Slides(Preprocessor):
+    """The browser then fits the cells to their slides (deck.js)."""
 
     def preprocess(self, notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
-        # Templates name a file from the folder above the one that has `node_modules`.
-        resources["node_modules"] = "/".join(required_node_modules().parts[-2:])
-        resources["licence_of"] = licence_of
-        notebook.cells = with_footnotes(with_prices(self.shown(notebook.cells)))
-        # nbconvert would embed the state of the widgets, which has the author's moves.
-        notebook.metadata.pop("widgets", None)
+        # What nbconvert has been told to remove must not return in the notes.
         for cell in notebook.cells:
-            if cell.cell_type == "markdown":
-                cell.source = with_pictures(cell.source, resources)
-            elif not cell.source and "remove-input" in tags_of(cell):
-                cell.metadata["transient"] = {"remove_source": True}
-            for data in (output.data for output in cell.get("outputs", []) if "data" in output):
-                for kind in LIVE:
-                    data.pop(kind, None)
-        # A page gets MathJax and Mermaid only if this needs them.
-        resources["content"] = str([(cell.source, cell.get("outputs")) for cell in notebook.cells])
+            if cell.metadata.get("transient", {}).get("remove_source"):
+                cell.source = ""
+        render(notebook, resources, self.log, form="slides")
+        resources["is_unfolded"] = True
+        return prepare_html(notebook, resources)
+
+
+class Handout(Preprocessor):
+    """The cells for paper. `Stills` or `paper.Print` follows."""
+
+    solutions = Unicode(
+        "end", help="`end` prints the folded solutions, `all` also the cells with the tag `solution`, and `omit` none."
+    ).tag(config=True)
+
+    def preprocess(self, notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
+        render(notebook, resources, self.log, form="handout", solutions=self.solutions)
         return notebook, resources
 
-    def shown(self, cells: list[Any]) -> list[Any]:
-        return [*map(with_choices, public_cells(with_numbers(cells, self.log.warning), self.log.warning))]
 
-
-class Stills(Page):
+class Stills(Preprocessor):
     """Without its script, an animation is its still, and a figure with controls names their positions."""
 
     def preprocess(self, notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
@@ -100,36 +122,4 @@ class Stills(Page):
             if 'class="pillars-still"' in data.get("text/html", ""):
                 data["text/html"] = re.sub("<script.*?</script>", "", data["text/html"], flags=re.DOTALL)
         resources["is_unfolded"] = True
-        return super().preprocess(notebook, resources)
-
-
-class Slides(Page):
-    """Replaces the cells by those of the deck. The browser then fits them to their slides (deck.js)."""
-
-    def preprocess(self, notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
-        name = resources["metadata"]["name"]
-        file = Path(resources["metadata"].get("path", ""), f"{name}.ipynb")
-        beside = Beside.of(file, notebook)
-        if beside.deck and is_withheld(beside.deck, resources):
-            self.log.warning("%s: its deck %s is withheld, so the slides are made without it", name, beside.deck)
-            beside.deck = None
-        try:
-            course = resources.get("course") or course_of(file)
-        except Mistake as mistake:
-            self.log.warning("%s: the title slide does not name the course, because %s", name, mistake)
-            course = None
-        # What nbconvert has been told to remove must not return in the notes.
-        for cell in notebook.cells:
-            if cell.metadata.get("transient", {}).get("remove_source"):
-                cell.source = ""
-        deck = Deck(notebook.cells, name, beside, bool(resources.get("is_private")), course)
-        resources["mistakes"] = deck.script.mistakes
-        for warning in deck.warnings:
-            self.log.warning("%s: %s", name, warning)
-        replace_cells(notebook, [cell for slide in deck.slides for cell in slide.as_cells()])
-        resources["is_unfolded"] = True
-        return super().preprocess(notebook, resources)
-
-    def shown(self, cells: list[Any]) -> list[Any]:
-        """The deck has left the private notes out, unless it is the speaker's own."""
-        return cells
+        return prepare_html(notebook, resources)

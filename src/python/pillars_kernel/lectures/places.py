@@ -6,14 +6,13 @@ from pathlib import Path
 
 from jupyter_core.paths import jupyter_path
 
+from .mistake import Mistake
+
 # The templates are beside this package in a checkout, and in the sources that a wheel installs.
 TEMPLATES = Path(__file__).resolve().parents[2] / "templates"
-# This exists only if the package is imported from the sources.
-MANIFEST = TEMPLATES.parent.parent.parent / "notebooks/lectures/package.json"
-
-
-class Incomplete(SystemExit, Exception):
-    """Ends nbconvert with one sentence. JupyterLab's server catches it as any other error, and goes on."""
+# These exist only if the package is imported from the sources.
+SOURCES = TEMPLATES.parent.parent.parent
+MANIFEST = SOURCES / "notebooks/lectures/package.json"
 
 
 def templates() -> list[Path]:
@@ -35,8 +34,8 @@ def required_node_modules() -> Path:
         return folder
     if MANIFEST.is_file():
         cure = f"use `pillars slides` or `pillars handout`, or run `npm ci --prefix {MANIFEST.parent}` once"
-        raise Incomplete(f"MathJax, Mermaid and reveal.js are not there yet: {cure}")
-    raise Incomplete(
+        raise Mistake(f"MathJax, Mermaid and reveal.js are not there yet: {cure}")
+    raise Mistake(
         "this Pillars was built without MathJax, Mermaid and reveal.js: install it from the wheels of a release, "
         "or again from source with `--force-reinstall --no-cache-dir` where npm's registry can be reached"
     )
