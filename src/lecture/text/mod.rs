@@ -113,7 +113,7 @@ fn read(path: &Path, text: &str) -> Result<Typed> {
     };
     if cells.is_empty() && faults.is_empty() && ending == "rs" {
         refuse!(
-            "{} has no cells: begin each with a line `// %%`, as jupytext does",
+            "{0} has no cells: begin each with a line `// %%`, or convert it with `jupytext --to ipynb {0}`",
             path.display()
         );
     }
