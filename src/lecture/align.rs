@@ -100,13 +100,15 @@ pub fn align<'a>(
     aligner.by_ids(&twins);
 
     let is_prose = |cell: &Features| !cell.kind.is_code();
-    aligner.by_twins(&twins, |_, at| is_prose(&new[at]));
+    aligner.by_twins(&twins, |_, (_, at)| is_prose(&new[at]));
     aligner.by_similar_text(|cell| cell.kind == Kind::Markdown && words(cell.text).len() > 3);
     aligner.by_place(Pass::SimilarCodeBelow, Direction::Down);
 
-    let prose = prose_above(new.iter().map(|cell| cell.kind));
-    aligner.by_twins(&twins, |aligner, at| {
-        let has_known_place = prose[at].is_none_or(|it| aligner.found.predecessors[it].is_some());
+    // A short cell may be the starter of a task that only one side has.
+    let [old_prose, prose] = [old, new].map(|cells| prose_above(cells.iter().map(|it| it.kind)));
+    aligner.by_twins(&twins, |Aligner { found, .. }, (before, at)| {
+        let has_known_place = prose[at].is_none_or(|it| found.predecessors[it].is_some())
+            && old_prose[before].is_none_or(|it| found.successors[it].is_some());
         is_telling(new[at].text) || new[at].kind != Kind::Answer && has_known_place
     });
     aligner.by_similar_text(|cell| cell.kind.is_code() && is_telling(cell.text));
@@ -121,7 +123,7 @@ pub fn align<'a>(
     ] {
         aligner.by_place(pass, direction);
     }
-    aligner.by_twins(&twins, |aligner, at| aligner.may_have_other_id(at));
+    aligner.by_twins(&twins, |aligner, (_, at)| aligner.may_have_other_id(at));
     aligner.found
 }
 
@@ -277,10 +279,13 @@ impl<'a> Aligner<'a> {
         pairs.into_iter().for_each(|pair| self.join(pair, Evidence::Id));
     }
 
-    /// `is_wanted` gets the index of the new twin.
-    fn by_twins(&mut self, twins: &[(usize, usize)], is_wanted: impl Fn(&Self, usize) -> bool) {
+    fn by_twins(
+        &mut self,
+        twins: &[(usize, usize)],
+        is_wanted: impl Fn(&Self, (usize, usize)) -> bool,
+    ) {
         for &(old, new) in twins {
-            if self.found.predecessors[new].is_none() && is_wanted(self, new) {
+            if self.found.predecessors[new].is_none() && is_wanted(self, (old, new)) {
                 self.join((old, new), Evidence::Text);
             }
         }
