@@ -12,7 +12,7 @@ use serde_json::Value;
 use similar::{Algorithm, DiffOp, capture_diff_slices};
 
 use crate::document::has_tag;
-use crate::similarity::{Words, dice, is_telling, words};
+use crate::similarity::{Words, dice, is_telling, paragraphs, words};
 
 /// The share of their words by which two cells are similar: if they stand in the same place, and anywhere. In the latter
 /// case, every other cell must be less similar by the margin.
@@ -101,6 +101,7 @@ pub fn align<'a>(
 
     let is_prose = |cell: &Features| !cell.kind.is_code();
     aligner.by_twins(&twins, |_, (_, at)| is_prose(&new[at]));
+    aligner.by_last_paragraphs();
     aligner.by_similar_text(|cell| cell.kind == Kind::Markdown && words(cell.text).len() > 3);
     aligner.by_place(Pass::SimilarCodeBelow, Direction::Down);
 
@@ -296,6 +297,49 @@ impl<'a> Aligner<'a> {
             true => 1.0,
             false => dice(self.old.words(old), self.new.words(new)),
         }
+    }
+
+    /// Joins the prose above code by the paragraph with which it ends. That is where a task stands, and it may have passed to
+    /// another cell: a new exercise in a text cuts the prose around it in two.
+    fn by_last_paragraphs(&mut self) {
+        let above_code = |side: &Side<'a>, is_free: &dyn Fn(usize) -> bool| {
+            let pairs = side.cells.array_windows().enumerate();
+            let prose = pairs.filter(|(at, [cell, next])| {
+                cell.kind == Kind::Markdown && next.kind.is_code() && is_free(*at)
+            });
+            Vec::from_iter(prose.map(|(at, [cell, _])| (at, paragraphs(cell.text))))
+        };
+        let old = above_code(&self.old, &|at| self.found.successors[at].is_none());
+        let new = above_code(&self.new, &|at| {
+            self.found.predecessors[at].is_none() && self.may_have_other_id(at)
+        });
+        if old.len() * new.len() > LARGEST_GAP {
+            return;
+        }
+
+        let mut pairs = vec![];
+        for (before, old_paragraphs) in &old {
+            let Some(task) = old_paragraphs.last().filter(|words| words.len() > 3) else {
+                continue;
+            };
+            // A hint may have been added below the task, so any paragraph counts.
+            let mut found = Vec::from_iter(new.iter().flat_map(|(at, paragraphs)| {
+                let is_divided = old_paragraphs.len().max(paragraphs.len()) > 1;
+                let from_end = paragraphs.iter().rev().enumerate();
+                from_end.map(move |(distance, it)| (dice(task, it), distance, *at, is_divided))
+            }));
+            found.sort_by(|a, b| b.0.total_cmp(&a.0));
+            if let Some(&(similarity, distance, at, true)) = found.first()
+                && similarity >= SIMILAR_ANYWHERE
+                && found.get(1).is_none_or(|second| second.0 < similarity)
+            {
+                pairs.push((similarity, distance, (*before, at)));
+            }
+        }
+
+        // If two cells have become one, the code below it belongs to the later of them.
+        pairs.sort_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(&b.1)));
+        pairs.into_iter().for_each(|(.., pair)| self.join(pair, Evidence::Text));
     }
 
     /// Joins cells that were edited, wherever they are now. Only cells that share a rare word are compared.

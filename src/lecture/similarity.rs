@@ -43,6 +43,19 @@ pub fn dice(one: &Words, other: &Words) -> f64 {
     2.0 * one.intersection(other).count() as f64 / (one.len() + other.len()).max(1) as f64
 }
 
+/// The words of each paragraph.
+pub fn paragraphs(text: &str) -> Vec<Words> {
+    text.split("\n\n").map(words).filter(|words| !words.is_empty()).collect()
+}
+
+/// Whether `new` has a paragraph that is similar to the last one of `old`, unless both are single paragraphs. A task is
+/// often the end of a longer cell, and how similar that cell stays as a whole says nothing about the task.
+pub fn keeps_last_paragraph(old: &str, new: &str) -> Option<bool> {
+    let (old, new) = (paragraphs(old), paragraphs(new));
+    let last = old.last().filter(|_| old.len().max(new.len()) > 1)?;
+    Some(new.iter().any(|paragraph| dice(last, paragraph) >= 0.5))
+}
+
 /// A sample of a whole file's pairs of words: those with the smallest hashes. Two lectures of a course have many words in
 /// common, but few pairs.
 pub struct Sketch {

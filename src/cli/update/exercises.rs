@@ -61,6 +61,7 @@ pub fn title(task: &str) -> &str {
         Some((number, rest)) if is_number(number) => rest,
         // "Exercise 2." names a place and no subject.
         Some((_, number)) if number.trim_end_matches(['.', ':']).parse::<u32>().is_ok() => task,
+        None if title.trim_end_matches(['.', ':']) == "Exercise" => task,
         _ => title,
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use pillars_lecture::align::{Alignment, Evidence, align, has_generated_id, prose_above};
-use pillars_lecture::similarity::is_telling;
+use pillars_lecture::similarity::{is_telling, keeps_last_paragraph};
 use serde_json::{Value, json};
 
 use super::cell::{free_id, id, source};
@@ -142,7 +142,14 @@ impl<'a> Certainty<'a> {
         }
 
         let Some(task) = self.old_tasks[old] else { return true };
-        let task = successors[task];
+        // Prose that is similar as a whole may end with another task.
+        let task = successors[task].map(|(new, evidence)| {
+            let is_replaced = evidence == Evidence::Text
+                && print.kind.is_code()
+                && keeps_last_paragraph(self.base[task].text(), self.offered[new].text())
+                    == Some(false);
+            (new, if is_replaced { Evidence::Place } else { evidence })
+        });
         match successors[old] {
             Some((_, Evidence::Id)) => true,
             // The cell stays with its task, unless we have only guessed what has become of that.
@@ -151,7 +158,9 @@ impl<'a> Certainty<'a> {
             Some((new, Evidence::Text))
                 if is_unique && self.counts_offered[&self.offered[new].texts[0]] == 1 =>
             {
-                is_recognised(task) || self.new_tasks[new].is_none_or(|it| self.is_old(it))
+                let is_other_old_prose =
+                    |it| self.is_old(it) && task.is_none_or(|task| task.0 != it);
+                is_recognised(task) || self.new_tasks[new].is_none_or(is_other_old_prose)
             }
             Some((_, Evidence::Place)) if is_unique && self.elsewhere.contains(&print.texts[0]) => {
                 false

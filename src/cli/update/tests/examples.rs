@@ -333,3 +333,59 @@ fn a_solution_is_private_if_the_lecturer_has_changed_its_exercise() {
         assert_eq!(merge(&base, &ours, &theirs).1, []);
     }
 }
+
+const OPENING: &str = "## Queues\n\nA request that finds the server busy has to wait, and waiting takes longer than \
+    most people expect, because arrivals come in bursts while service goes on at its own steady pace.";
+const MEAN_WAIT: &str = "What is the mean wait when the load is one half?";
+const LONGEST_LINE: &str = "Find out how long this line gets during a whole day.";
+
+/// A lecture from a text, in which the first task shares its cell with the opening. nbstripout has numbered the cells.
+fn tasks_without_labels(tasks: &[(&str, &str)], is_tagged: bool) -> Vec<Value> {
+    let mut cells = vec![];
+    for (task, text) in tasks {
+        let task = if cells.is_empty() { format!("{OPENING}\n\n{task}") } else { (*task).into() };
+        cells.push(prose(&cells.len().to_string(), &task));
+        let id = cells.len().to_string();
+        cells.push(if is_tagged { answer(&id, text) } else { code(&id, text, "") });
+    }
+    cells
+}
+
+#[test]
+fn an_answer_follows_its_task_out_of_a_longer_cell() {
+    let corrected = MEAN_WAIT.replace("half", "third");
+    for (task, is_tagged) in [(MEAN_WAIT, false), (&corrected, false), (&corrected, true)] {
+        let lecture = |tasks: &[_]| tasks_without_labels(tasks, is_tagged);
+        let (merged, _) = merge(
+            &lecture(&[(MEAN_WAIT, "// here")]),
+            &lecture(&[(MEAN_WAIT, "let wait = 1.0;")]),
+            &lecture(&[(LONGEST_LINE, "// here"), (task, "// here")]),
+        );
+        let expected = lecture(&[(LONGEST_LINE, "// here"), (task, "let wait = 1.0;")]);
+        assert_eq!(sources(&merged), sources(&expected));
+    }
+}
+
+#[test]
+fn an_answer_does_not_stay_below_a_longer_cell_whose_task_is_another() {
+    let merged = |is_tagged| {
+        let [base, ours, theirs] =
+            [(MEAN_WAIT, "// here"), (MEAN_WAIT, "let wait = 1.0;"), (LONGEST_LINE, "// here")]
+                .map(|task| tasks_without_labels(&[task], is_tagged));
+        merge_for(Purpose::Student, [&base, &ours, &theirs])
+    };
+    assert_eq!(merged(true).unwrap().1, [(Event::SetAside, "1".into())]);
+    assert!(merged(false).is_err());
+}
+
+#[test]
+fn the_label_of_a_task_is_no_title() {
+    let exercise =
+        |task: &str, text: &str| [prose("0", &format!("**Exercise.** {task}")), answer("1", text)];
+    let (_, findings) = merge(
+        &exercise(MEAN_WAIT, "// here"),
+        &exercise(MEAN_WAIT, "let wait = 1.0;"),
+        &exercise(LONGEST_LINE, "// here"),
+    );
+    assert_eq!(findings, [(Event::SetAside, "1".into())]);
+}

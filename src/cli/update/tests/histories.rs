@@ -172,7 +172,7 @@ fn no_text_is_lost_no_answer_leaves_its_task_and_no_correction_is_missed() {
 
 #[test]
 fn the_same_holds_for_lectures_in_markdown() {
-    assert!(play(40, true).contains(&Event::Conflict));
+    assert!(play(200, true).contains(&Event::Conflict));
 }
 
 /// Returns the events that the reports have named.
