@@ -140,7 +140,7 @@ def main() -> None:
                 f"stateright {states} states in {float(seconds):.3f} s, Pillars {own_states:.0f} in "
                 f"{own_seconds:.3f} s, {float(seconds) / own_seconds:.1f} times as fast"
             )
-        printed(client, ABD + (ROOT / "tests/models/tools/actors/protocols/abd.rs").read_text())
+        printed(client, ABD + (ROOT / "tests/tools/actors/protocols/abd.rs").read_text())
         for who, steps in SIMULATED.items():
             print(f"{who}: {printed(client, SIMULATE.format(steps))[0] / 1e6:.1f} million events a second")
     finally:

@@ -8,7 +8,7 @@
 //! (TiKV's Raft on turmoil, and stateright), which cargo builds here: without a network or without
 //! a Python there are fewer rows.
 
-#[path = "../tests/models/tools/two_phase.rs"]
+#[path = "../tests/tools/two_phase.rs"]
 #[allow(dead_code, reason = "the tests use the rest")]
 mod two_phase;
 

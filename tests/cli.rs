@@ -5,10 +5,9 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-const PILLARS: &str = env!("CARGO_BIN_EXE_pillars");
+use crate::common::{home, installed};
 
-/// Where the library for cells is put, below cargo's target folder: tests leave the user's own alone.
-const HOME: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/pillars-home");
+const PILLARS: &str = env!("CARGO_BIN_EXE_pillars");
 
 /// A folder of its own for one test; removed at the end.
 struct Folder(PathBuf);
@@ -474,19 +473,9 @@ fn a_notebook_that_does_not_fit() {
     let script = "trap '' XFSZ; ulimit -f 4; exec \"$0\" run --in-place long.ipynb";
     let mut shell = Command::new("sh");
     shell.args(["-c", script, PILLARS]).current_dir(&dir.0).env("RUST_BACKTRACE", "1");
-    shell.env("PILLARS_HOME", HOME);
+    shell.env("PILLARS_HOME", home());
     // The library is there or is built with all the room it needs.
-    assert!(
-        Command::new(PILLARS)
-            .args(["install", "--no-polars", "--prefix", "env"])
-            .env("PILLARS_HOME", HOME)
-            .env("PILLARS_QUICK", "1")
-            .current_dir(&dir.0)
-            .status()
-            .unwrap()
-            .success()
-    );
-    fs::remove_dir_all(dir.0.join("env")).unwrap();
+    installed();
     fails(&mut shell, &["cannot write long.ipynb", "disk space", "unchanged"]);
     assert_eq!(fs::read_to_string(&path).unwrap(), text);
     assert_eq!(fs::read_dir(&dir.0).unwrap().count(), 1);
@@ -503,9 +492,9 @@ fn a_report_has_only_characters_of_xml() {
         "nbformat_minor": 5,
     });
     dir.file("x.ipynb", &text.to_string());
-    let mut check = Command::new(PILLARS);
+    let mut check = crate::common::pillars();
     check.args(["check", "x.ipynb", "--junit", "report.xml"]).current_dir(&dir.0);
-    let ran = check.env("PILLARS_HOME", HOME).env("PILLARS_QUICK", "1").output().unwrap();
+    let ran = check.output().unwrap();
     let report = fs::read_to_string(dir.0.join("report.xml")).unwrap_or_default();
     assert!(report.contains("rustc has changed from \u{fffd} to"), "{report}{}", said(&ran));
 }

@@ -1,53 +1,34 @@
-"""Each Python test has one marker: the part of .ci/jobs/table.py that runs it, or `cargo` if `cargo test` does."""
+"""A test without a marker runs for every change. One with `pytest.mark.full(part=…)` runs in that part of .ci/full."""
 
 import os
 
+import prepare
 import pytest
-from job import ROOT, SKIPPED
-from table import PARTS
 
-MARKERS = ["cargo", *PARTS]
+PREPARED = "PILLARS_TEST_PREPARED"
 
-# The kernel that `cargo test` and the checks install.
+# The kernel that tests/prepare.py installs.
 SETTINGS = {
-    "JUPYTER_DATA_DIR": ROOT / "target/tmp/prefix/share/jupyter",
-    "PILLARS_HOME": ROOT / "target/tmp/pillars-home",
-    "PILLARS_PROGRAM": ROOT / "target/debug/pillars",
+    "JUPYTER_DATA_DIR": prepare.SCRATCH / "prefix/share/jupyter",
+    "PILLARS_HOME": prepare.SCRATCH / "pillars-home",
+    "PILLARS_PROGRAM": prepare.PROGRAM,
     "PILLARS_HISTORY": 0,
     "PILLARS_QUICK": 1,
 }
 
 
-def pytest_addoption(parser):
-    parser.addoption("--chapter", default="*", help="the chapters to test, such as 06-cap or '06*'")
-
-
-def pytest_configure(config):
-    for marker in MARKERS:
-        config.addinivalue_line("markers", marker)
+def pytest_sessionstart(session):
     for name, value in SETTINGS.items():
         os.environ.setdefault(name, str(value))
-
-
-def pytest_generate_tests(metafunc):
-    if "chapter" in metafunc.fixturenames:
-        pattern = f"notebooks/{metafunc.config.getoption('chapter')}.ipynb"
-        chapters = sorted(ROOT.glob(pattern))
-        assert chapters, f"there is no {pattern}"
-        metafunc.parametrize("chapter", chapters, ids=lambda it: it.stem)
+    # The workers of xdist inherit the variable.
+    if PREPARED not in os.environ and not session.config.option.collectonly:
+        prepare.build_and_install_kernel()
+        os.environ[PREPARED] = "1"
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items):
+    """Tests that share a class or a module also share its set-up, so they go to one worker. Chapters share nothing."""
     for item in items:
-        if item.path.parent.name == "release":
-            item.add_marker("wheels")
-        if len({it.name for it in item.iter_markers()} & set(MARKERS)) != 1:
-            raise pytest.UsageError(f"{item.nodeid} needs exactly one of these markers: {', '.join(MARKERS)}")
-
-
-def pytest_sessionfinish(session):
-    """If every test was skipped, nothing has passed."""
-    results = session.config.pluginmanager.get_plugin("terminalreporter").stats
-    if session.exitstatus == 0 and "skipped" in results and "passed" not in results:
-        session.exitstatus = SKIPPED
+        if "chapter" not in item.fixturenames:
+            item.add_marker(pytest.mark.xdist_group(item.parent.nodeid.replace("::", ".")))

@@ -1,13 +1,11 @@
 //! The commands for daily work on notebooks: `fmt`, `export`, `lint`, and `run` with jupytext's files.
 
-mod common;
-
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use common::notebooks::{notebook_of, read_notebook};
-use common::{bare_pillars, scratch, shown};
+use crate::common::notebooks::{notebook_of, read_notebook};
+use crate::common::{bare_pillars, scratch, shown};
 use serde_json::Value;
 
 /// Runs the program in `dir`, and expects this exit status and these words.
@@ -32,7 +30,7 @@ fn printed(notebook: &Path) -> String {
     outputs.map(each).collect()
 }
 
-#[test]
+#[tier::run]
 fn fmt_changes_only_the_layout_of_code() {
     let dir = scratch("fmt");
     fs::write(dir.join("rustfmt.toml"), "tab_spaces = 2").unwrap();
@@ -75,7 +73,7 @@ fn fmt_changes_only_the_layout_of_code() {
     assert!(!ran.status.success() && shown(&ran).contains("rustup component add rustfmt"));
 }
 
-#[test]
+#[tier::run]
 fn an_exported_project_prints_what_its_notebook_prints() {
     let dir = scratch("export");
     fs::write(dir.join("more.rs"), "fn loaded() -> HashSet<u8> { [7].into() }").unwrap();
@@ -113,7 +111,7 @@ fn an_exported_project_prints_what_its_notebook_prints() {
     expect(&dir, &["export", "a.ipynb"], 1, "a exists and is not overwritten");
 }
 
-#[test]
+#[tier::run]
 fn an_exported_project_has_the_notebooks_dependencies() {
     let dir = scratch("export-dependencies");
     fs::create_dir(dir.join("shop")).unwrap();
@@ -132,7 +130,7 @@ fn an_exported_project_has_the_notebooks_dependencies() {
     }
 }
 
-#[test]
+#[tier::run]
 fn export_refuses_what_would_print_something_else() {
     let dir = scratch("export-refused");
     let method = |n| format!("impl P {{ fn get(&self) -> u8 {{ {n} }} }}");
@@ -173,7 +171,7 @@ fn refuses(dir: &Path, cases: &[(&[&str], &str)]) {
     }
 }
 
-#[test]
+#[tier::run]
 fn export_refuses_a_guard_that_a_notebook_releases() {
     let (mutex, guard) = ("let m = Arc::new(Mutex::new(1));", "let g = m.lock().unwrap();");
     let words = "the guard `g`";
@@ -209,7 +207,7 @@ fn export_refuses_a_guard_that_a_notebook_releases() {
     refuses(&scratch("export-guards"), cases);
 }
 
-#[test]
+#[tier::run]
 fn export_refuses_a_rebound_value_whose_drop_shows() {
     let channel = "let (tx, rx) = channel::<u8>();";
     let listener = "let l = std::net::TcpListener::bind(\"127.0.0.1:0\")?;";
@@ -242,7 +240,7 @@ fn export_refuses_a_rebound_value_whose_drop_shows() {
     refuses(&scratch("export-rebound"), cases);
 }
 
-#[test]
+#[tier::run]
 fn export_keeps_shadowing_and_guards_that_change_nothing() {
     let dir = scratch("export-shadowing");
     let cells = [
@@ -270,7 +268,7 @@ fn export_keeps_shadowing_and_guards_that_change_nothing() {
     assert_eq!(String::from_utf8_lossy(&ran.stdout), expected, "{}", shown(&ran));
 }
 
-#[test]
+#[tier::run]
 fn a_run_replaces_only_the_files_of_earlier_runs() {
     let dir = scratch("own-files");
     let write = |name: &str, text: &str| fs::write(dir.join(name), text).unwrap();
@@ -299,7 +297,7 @@ fn a_run_replaces_only_the_files_of_earlier_runs() {
     assert_eq!(fs::read_to_string(dir.join("broken/a.json")).unwrap(), "[1, 2]");
 }
 
-#[test]
+#[tier::run]
 fn jupytexts_files_run_also_beyond_an_error() {
     let dir = scratch("jupytext");
     fs::write(dir.join("a.md"), "# A\n```rust\nNone::<u8>.unwrap()\n```\n```rust\n6 * 7\n```")
@@ -320,7 +318,7 @@ fn jupytexts_files_run_also_beyond_an_error() {
     }
 }
 
-#[test]
+#[tier::run]
 fn nan_and_infinity_are_read_and_written_back() {
     let dir = scratch("non-finite");
     let numbers = "\"metadata\":{\"x\":[NaN,Infinity,-Infinity,\"NaN\"]}";
@@ -344,7 +342,7 @@ fn nan_and_infinity_are_read_and_written_back() {
     expect(&dir, &["check", "a.ipynb"], 1, "-  NaN\n");
 }
 
-#[test]
+#[tier::run]
 fn a_notebook_may_begin_with_a_byte_order_mark() {
     let dir = scratch("byte-order-mark");
     let marked = |cell: &str| format!("\u{feff}{}", notebook_of(&[cell]));
@@ -360,7 +358,7 @@ fn a_notebook_may_begin_with_a_byte_order_mark() {
     assert_eq!(ran["cells"][0]["outputs"][0]["data"]["text/plain"][0], "42");
 }
 
-#[test]
+#[tier::run]
 fn lint_asks_for_the_tags_of_collapsed_cells_and_adds_them() {
     let dir = scratch("tags");
     let chapter = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/00-pillars.ipynb");

@@ -18,18 +18,13 @@ jobs:
         with:
           # Some tests update the copies of earlier releases.
           fetch-depth: 0
-      - uses: actions/cache/restore@v5
-        id: cache
-        with:
-          path: ~/.cache/pillars-ci
-          key: check-${{ runner.os }}-${{ github.run_id }}
-          restore-keys: check-${{ runner.os }}-
+      - name: Allow the namespaces in which submissions are graded
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: sudo apt-get update && sudo apt-get install --yes valgrind poppler-utils fonts-liberation
+      - uses: taiki-e/install-action@nextest
       - run: .ci/run
-      - uses: actions/cache/save@v5
-        if: always()
-        with:
-          path: ~/.cache/pillars-ci
-          key: ${{ steps.cache.outputs.cache-primary-key }}
+        env:
+          PILLARS_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
   macos:
     runs-on: macos-latest
     timeout-minutes: 90

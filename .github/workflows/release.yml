@@ -23,7 +23,8 @@ jobs:
       - name: Allow the namespaces in which submissions are graded
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/full older thorough
+      - uses: taiki-e/install-action@nextest
+      - run: .ci/full release
   wheels:
     runs-on: ubuntu-latest
     container:

@@ -1,5 +1,5 @@
 # Tries the versions that users get and that Pillars does not pin, and looks for security advisories about those that it
-# does pin. It keeps no cache, so no stamp can hide a failure.
+# does pin.
 name: weekly
 
 on:
@@ -16,14 +16,21 @@ env:
 jobs:
   latest-jupyter:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - run: .ci/run --fresh
+      - name: Allow the namespaces in which submissions are graded
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: sudo apt-get update && sudo apt-get install --yes valgrind poppler-utils fonts-liberation
+      - uses: mamba-org/setup-micromamba@v3
+      - uses: taiki-e/install-action@nextest
+      - run: .ci/run
       - if: ${{ !cancelled() }}
-        run: sudo apt-get update && sudo apt-get install --yes poppler-utils fonts-liberation && .ci/full browser lectures
+        run: .ci/full kernel browser
+      - if: ${{ !cancelled() }}
+        run: .ci/full publishing
   stable-rust:
     runs-on: ubuntu-latest
     timeout-minutes: 120
@@ -33,6 +40,7 @@ jobs:
         run: |
           rustup toolchain install stable
           dirname "$(rustup which --toolchain stable rustc)" >> "$GITHUB_PATH"
+      - run: sudo apt-get update && sudo apt-get install --yes valgrind
       - name: Install, which runs the self-test
         run: PILLARS_QUICK=1 cargo run --locked -- install --wait
       # Not `check`: each notebook records the version of its compiler.
@@ -40,7 +48,9 @@ jobs:
         run: PILLARS_QUICK=1 target/debug/pillars run notebooks/*.ipynb
       - name: The assumptions in src/kernel/README.md
         if: ${{ !cancelled() }}
-        run: cargo test --locked --no-fail-fast --test={sessions,generated,edited,outlines,prebuilt,labs}
+        run: cargo test --locked --no-fail-fast --test kernel --test program -- --ignored --skip full_ --skip release::
+      - if: ${{ !cancelled() }}
+        run: cargo test --locked --test kernel all_sessions -- --ignored
   advisories:
     runs-on: ubuntu-latest
     timeout-minutes: 30

@@ -28,7 +28,7 @@ once the student has run their cells.
 
 How this configuration is tested
 
-`.ci/full hub`, run as root, starts a hub with three students. It checks that their chapters are updated and signed,
+`.ci/full platforms hub`, run as root, starts a hub with three students. It checks that their chapters are updated and signed,
 and that no student can read another's files or disturb another's work.
 """
 

@@ -9,7 +9,7 @@
 # If a running task is requeued, it loses only the point that it was measuring, and `sbatch --wait` waits for it. If a
 # task fails or is killed, `sbatch --wait` fails too. In that case, repeat the command with the same --array.
 #
-# `.ci/full slurm` tests both events on Debian 12's Slurm 22.05.8, in a cluster that has one node and does not enforce
+# `.ci/full library slurm` tests both events on Debian 12's Slurm 22.05.8, in a cluster that has one node and does not enforce
 # the memory limit.
 #
 #SBATCH --job-name=sweep

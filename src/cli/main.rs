@@ -19,6 +19,8 @@ mod update;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
+// The manifest names these only for their features.
+use {hashbrown as _, num_traits as _, once_cell as _, rand as _};
 
 use commands::{
     accept, background, book, chapters, check, course, doctor, export, format, homework, install,

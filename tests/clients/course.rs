@@ -124,7 +124,7 @@ fn bad_input_gets_one_sentence_and_starts_no_course() {
     assert!(!folder.join("course").exists());
 }
 
-#[test]
+#[tier::run]
 fn what_nbconvert_has_executed_passes_only_with_true_claims_and_the_saved_outputs() {
     const CHECK: &str = "check course/notebooks --executed run";
     let folder = place("course-executed");

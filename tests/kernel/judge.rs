@@ -1,10 +1,7 @@
 //! `pillars judge` on files that define a stand-in for a lab.
 
-#[path = "../common/mod.rs"]
-mod common;
-
-use common::notebooks::notebook_of;
-use common::{pillars, scratch, shown};
+use crate::common::notebooks::notebook_of;
+use crate::common::{pillars, scratch, shown};
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -32,7 +29,7 @@ fn judge(dir: &Path, name: &str, text: &str) -> Command {
     program
 }
 
-#[test]
+#[tier::run]
 fn the_report_is_printed_and_decides_the_status() {
     let (dir, text) = (scratch("judged"), format!("{LAB}fn solution() -> Lab {{ Lab(7) }}"));
     for (options, status, stage) in [(&[][..], 0, 0), (&["--seed", "8", "--stage", "2"], 1, 2)] {
@@ -46,7 +43,7 @@ fn the_report_is_printed_and_decides_the_status() {
     }
 }
 
-#[test]
+#[tier::run]
 fn a_broken_solution_fails_with_its_reason() {
     let dir = scratch("misjudged");
     for (code, words) in [
@@ -68,7 +65,7 @@ fn a_broken_solution_fails_with_its_reason() {
     }
 }
 
-#[test]
+#[tier::run]
 fn a_notebook_that_is_nested_too_deeply_is_refused_for_that() {
     let deep =
         format!("{{\"cells\":[],\"metadata\":{{\"a\":{}{}}}}}", "[".repeat(200), "]".repeat(200));
@@ -77,7 +74,7 @@ fn a_notebook_that_is_nested_too_deeply_is_refused_for_that() {
     assert!(said.lines().count() == 1 && said.contains("nested more than 127 levels"), "{said}");
 }
 
-#[test]
+#[tier::run]
 fn a_saved_run_is_named_as_a_shell_reads_it_and_another_file_gets_one_sentence() {
     const WRONG: &str = "use pillars::labs::*;
         data! { struct Guesser {} }
@@ -100,7 +97,7 @@ fn a_saved_run_is_named_as_a_shell_reads_it_and_another_file_gets_one_sentence()
     assert!(refused.len() < 200 && refused.contains("this is not a saved run"), "{refused:.300}");
 }
 
-#[test]
+#[tier::run]
 fn a_notebook_is_judged_by_the_definitions_that_a_run_leaves() {
     let dir = scratch("judged-notebook");
     for (code, status, words) in [
@@ -114,7 +111,7 @@ fn a_notebook_is_judged_by_the_definitions_that_a_run_leaves() {
     }
 }
 
-#[test]
+#[tier::run]
 fn ctrl_c_ends_the_judge() {
     let text = format!("{LAB}fn solution() -> Lab {{ println!(\"begun\"); loop {{}} }}");
     let mut program = judge(&scratch("judge-stopped"), "store.rs", &text);
@@ -127,7 +124,7 @@ fn ctrl_c_ends_the_judge() {
     lines.for_each(drop);
 }
 
-#[test]
+#[tier::run]
 fn the_manifest_for_editors_has_each_file_and_replaces_no_other() {
     let dir = scratch("editor");
     let set_up = |name| judge(&dir, name, "").arg("--editor").output().unwrap();

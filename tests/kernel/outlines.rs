@@ -1,14 +1,10 @@
 //! Sessions of a client that sends outlines, as the extension does. outlines.txt explains their form.
 //!
-//! `SESSION="a split" cargo test --test outlines` runs those whose name has these words.
+//! `SESSION="a split" cargo test outlines:: -- --ignored` runs those whose name has these words.
 
-#[path = "../common/mod.rs"]
-mod common;
-mod shown;
-
+use crate::shown::{Shown, plain};
 use pillars_engine::Rust;
 use pillars_jupyter::{Cell, CellId, CellNumber, Interpreter, Outlined, Stamps};
-use shown::{Shown, plain};
 
 #[derive(Default)]
 struct Client {
@@ -94,10 +90,10 @@ impl Client {
     }
 }
 
-#[test]
+#[tier::run]
 fn outputs_are_marked_and_brought_up_to_date() {
-    common::use_home();
-    std::env::set_current_dir(common::scratch("outlines")).unwrap();
+    let _turn = crate::seeds::set_up("");
+    std::env::set_current_dir(crate::common::scratch("outlines")).unwrap();
     let wanted = std::env::var("SESSION").unwrap_or_default();
     let sessions =
         include_str!("outlines.txt").split("\n## ").skip(1).filter(|it| it.contains(&wanted));
@@ -113,9 +109,9 @@ fn outputs_are_marked_and_brought_up_to_date() {
     assert!(faults.is_empty(), "{faults}");
 }
 
-#[test]
+#[tier::run]
 fn a_warning_is_one_short_line_at_the_end_of_a_long_chain() {
-    common::use_home();
+    let _turn = crate::seeds::set_up("");
     let mut client = Client::default();
     let names: Vec<String> = (1..=8).map(|nth| format!("x{nth}")).collect();
     client.act("c0: let x0 = 0;");
@@ -133,7 +129,7 @@ fn a_warning_is_one_short_line_at_the_end_of_a_long_chain() {
 }
 
 /// Notebooks keep their stamps. If a change to the digests fails here, it would mark all their outputs.
-#[test]
+#[tier::run]
 fn a_stamp_of_format_1_is_understood() {
     let mut client = Client::default();
     client.act("A: 1 + 1");

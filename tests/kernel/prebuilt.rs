@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 use std::process::Command;
-use std::sync::Once;
 
 use pillars_engine::kinds::{EXTENSIBLE, LIBRARY_DATA, LIBRARY_INSTANCES};
 use pillars_prebuild::{Library, Polars};
@@ -22,21 +21,11 @@ fn main() {
 "#;
 
 fn library() -> Library {
-    static HOME: Once = Once::new();
-    HOME.call_once(|| {
-        // SAFETY: each test of this program begins with it. The user's own library is left alone.
-        unsafe {
-            std::env::set_var(
-                "PILLARS_HOME",
-                concat!(env!("CARGO_TARGET_TMPDIR"), "/pillars-home"),
-            );
-            std::env::set_var("PILLARS_QUICK", "1");
-        }
-    });
+    crate::common::use_home();
     Library::build(&mut |_| {}).unwrap()
 }
 
-#[test]
+#[tier::run]
 fn a_cell_compiles_links_and_runs() {
     let library = library();
     library.verify().unwrap();
@@ -59,7 +48,7 @@ fn a_cell_compiles_links_and_runs() {
     assert!(String::from_utf8_lossy(&ran.stdout).ends_with("3\n"));
 }
 
-#[test]
+#[tier::run]
 fn the_self_test_passes_this_compiler_and_refuses_one_that_shuffles_fields() {
     let (mut toolchain, dir) = (library().toolchain().clone(), tempfile::tempdir().unwrap());
     pillars_engine::self_test::run(&toolchain).unwrap();
@@ -74,7 +63,7 @@ fn the_self_test_passes_this_compiler_and_refuses_one_that_shuffles_fields() {
 }
 
 /// Like a cell on macOS, a program has no stand-ins for the functions of the standard library.
-#[test]
+#[tier::run]
 fn with_the_scope_of_macos_checkers_print_nothing_and_a_replay_prints_under_the_step() {
     const PROGRAM: &str = r#"data! { struct Echo; }
         impl Actor for Echo {
@@ -123,7 +112,7 @@ fn with_the_scope_of_macos_checkers_print_nothing_and_a_replay_prints_under_the_
 
 /// An auto trait holds only if it holds for every part of a type, and never for a trait object. Those in which the
 /// extensible types keep a cell's code are excused.
-#[test]
+#[tier::run]
 fn the_types_that_count_as_plain_data_hide_no_state() {
     const PROBE: &str = "#![feature(auto_traits, marker_trait_attr, negative_impls)]
         auto trait Data {}
@@ -157,7 +146,7 @@ fn the_types_that_count_as_plain_data_hide_no_state() {
 }
 
 /// `src/library/pillars/warm.rs` has an instance for `String`, but none for `i8`.
-#[test]
+#[tier::run]
 fn a_cell_uses_the_librarys_instances_of_generics() {
     let library = library();
     let dir = tempfile::tempdir().unwrap();
@@ -174,7 +163,7 @@ fn a_cell_uses_the_librarys_instances_of_generics() {
     }
 }
 
-#[test]
+#[tier::run]
 fn a_cell_compiles_neither_the_tools_nor_rayon_nor_a_sort() {
     let cell = "use pillars::prelude::*;
         data! { struct Votes { by_term: BTreeMap<u16, BTreeSet<i8>> } }
@@ -203,7 +192,7 @@ fn a_cell_compiles_neither_the_tools_nor_rayon_nor_a_sort() {
 
 /// Under `cargo run` and `cargo test`, that variable names a folder with the latest build of the library.
 #[cfg(target_os = "linux")]
-#[test]
+#[tier::run]
 fn the_runner_prefers_its_own_library_to_one_on_the_loaders_path() {
     let (library, other) = (library(), tempfile::tempdir().unwrap());
     for name in ["libpillars.so", "libpillars_base.so"] {
@@ -216,7 +205,7 @@ fn the_runner_prefers_its_own_library_to_one_on_the_loaders_path() {
 
 /// An administrator may have built the library with a toolchain that students cannot read.
 #[cfg(target_os = "linux")]
-#[test]
+#[tier::run]
 fn the_runner_starts_without_the_toolchain_that_has_built_it() {
     let library = library();
     let dir = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
@@ -242,8 +231,7 @@ const NAMES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/library/polars/nam
 /// Words that rustc is asked about in one run: it compares each that it does not find with all others.
 const WORDS: usize = 400;
 
-#[test]
-#[ignore = "polars: compiles polars"]
+#[tier::full(library)]
 fn the_engine_knows_the_names_that_only_polars_has() {
     let library = library();
     let polars = Polars::build(&library, &mut |_| {}).unwrap();

@@ -1,8 +1,7 @@
 //! The kernel's side of the protocol, with the echo interpreter: every message
 //! on the wire is looked at, and hostile ones are sent.
 
-mod wire;
-
+use crate::wire::{Client, PATIENCE};
 use bytes::Bytes;
 use pillars_jupyter::{
     Assistant, Cell, CellError, CellIo, Codec, Interpreter, Interrupter, Language, Message, Object,
@@ -13,7 +12,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
-use wire::{Client, PATIENCE};
 use zeromq::{SocketRecv, SocketSend, ZmqMessage};
 
 fn kinds(messages: &[Message]) -> Vec<String> {

@@ -1,14 +1,10 @@
 //! Sessions of several cells, by the engine alone: what is defined anew, what follows it, and which values stay.
 //!
-//! `SESSION="a type" cargo test --test sessions` runs those whose name has these words, and prints all that they show.
+//! `SESSION="a type" cargo test all_sessions -- --ignored --nocapture` runs those whose name has these words, and prints all that they show.
 
-#[path = "../common/mod.rs"]
-mod common;
-mod shown;
-
+use crate::shown::{Shown, plain};
 use pillars_engine::Rust;
 use pillars_jupyter::{Cell, CellNumber, Interpreter};
-use shown::{Shown, plain};
 
 const SESSIONS: [&str; 5] = [
     include_str!("sessions.txt"),
@@ -65,14 +61,22 @@ fn run(engine: &mut Rust, cells: &str, number: &mut CellNumber) -> (String, Stri
     (last, text, said)
 }
 
-#[test]
-fn sessions_keep_what_they_should() {
-    common::use_home();
-    std::env::set_current_dir(common::scratch("sessions")).unwrap();
+#[tier::run]
+fn every_fourth_session_keeps_what_it_should() {
+    check(4);
+}
+
+#[tier::full(kernel)]
+fn all_sessions_keep_what_they_should() {
+    check(1);
+}
+
+fn check(step: usize) {
+    let _turn = crate::seeds::set_up("");
+    std::env::set_current_dir(crate::common::scratch(&format!("sessions-{step}"))).unwrap();
     let wanted = std::env::var("SESSION").unwrap_or_default();
-    let sessions: Vec<&str> =
-        SESSIONS.iter().flat_map(|file| file.split("\n## ").skip(1)).collect();
-    let sessions: Vec<&str> = sessions.into_iter().filter(|it| it.contains(&wanted)).collect();
+    let sessions = SESSIONS.iter().flat_map(|file| file.split("\n## ").skip(1).step_by(step));
+    let sessions: Vec<&str> = sessions.filter(|it| it.contains(&wanted)).collect();
     let share = |nth: usize| {
         let (mut usual, mut unwatched) = (Rust::new(), Rust::without_watching_effects());
         let (mut wrong, mut number) = (String::new(), CellNumber::default());
@@ -94,7 +98,7 @@ fn sessions_keep_what_they_should() {
         let shares: Vec<_> = (0..ENGINES).map(|nth| scope.spawn(move || share(nth))).collect();
         shares.into_iter().map(|share| share.join().unwrap()).collect()
     });
-    assert!(sessions.len() > 100 || !wanted.is_empty());
+    assert!(sessions.len() * step > 100 || !wanted.is_empty());
     let count = wrong.iter().map(|wrong| wrong.matches("\n## ").count()).sum::<usize>();
     assert_eq!(count, 0, "{}", wrong.concat());
 }

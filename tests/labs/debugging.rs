@@ -1,7 +1,7 @@
 //! What a student does with a failing run: read it, print in it, save it, and replay it after an edit.
 
+use super::{printed, workplace};
 use crate::common::{pillars, shown};
-use crate::{printed, workplace};
 use std::path::Path;
 
 fn edit(file: &Path, old: &str, new: &str) {
@@ -16,7 +16,7 @@ fn judge(folder: &Path, words: &str) -> (i32, String) {
     (ran.status.code().unwrap(), shown(&ran))
 }
 
-#[test]
+#[tier::run]
 fn a_saved_run_replays_after_a_print_is_added_and_after_the_repair() {
     let folder = workplace("saved");
     let file = folder.join("key_value.rs");
@@ -51,7 +51,7 @@ fn a_saved_run_replays_after_a_print_is_added_and_after_the_repair() {
     assert!(status == 1 && said.contains("its text ends after step 1"), "{said}");
 }
 
-#[test]
+#[tier::run]
 fn bad_files_for_a_run_are_refused_and_stay() {
     let folder = workplace("unsaved");
     std::fs::write(folder.join("notes.txt"), "1. mine").unwrap();
@@ -71,7 +71,7 @@ fn bad_files_for_a_run_are_refused_and_stay() {
 }
 
 /// The first panic is in the student's line, and the second within the standard library.
-#[test]
+#[tier::run]
 fn a_panic_names_its_file_and_line() {
     for mistake in ["_ = self.last[&99].0;", "vec![1].drain(..number as usize + 1);"] {
         let folder = workplace("panics");
@@ -84,7 +84,7 @@ fn a_panic_names_its_file_and_line() {
     }
 }
 
-#[test]
+#[tier::run]
 fn the_checkers_print_nothing_and_a_replay_prints_under_the_step() {
     let actor = r#"data! { struct Echo; }
         impl Actor for Echo {
@@ -103,8 +103,7 @@ fn the_checkers_print_nothing_and_a_replay_prints_under_the_step() {
 }
 
 /// With only its own steps left out, this run has over a thousand.
-#[test]
-#[ignore = "other: compiles a solution"]
+#[tier::full(grading)]
 fn a_long_run_is_shrunk_and_a_repeated_call_is_named() {
     let folder = workplace("shrunk");
     edit(&folder.join("store.rs"), "number <= last", "number < last");

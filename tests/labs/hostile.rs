@@ -1,7 +1,7 @@
 //! What a student sees of a solution that goes wrong, in whatever way.
 
+use super::{printed, workplace};
 use crate::common::{pillars, shown};
-use crate::{printed, workplace};
 
 /// A client that answers 0 to every call, after it has misbehaved in the way that its field chooses.
 const CLIENT: &str = r#"use pillars::labs::*;
@@ -27,8 +27,7 @@ impl Actor for Odd {
 }
 fn odd(way: usize) -> Lab { Lab::key_value(Odd { way, calls: 0 }, Odd { way, calls: 0 }) }"#;
 
-#[test]
-#[ignore = "mistakes: waits for a handler that sleeps"]
+#[tier::full(grading)]
 fn a_solution_that_ends_hangs_or_grows_gets_a_clear_result() {
     let each = r#"for way in 0..6 { println!("{}\n§", odd(way).stage(1)) }"#;
     let said = printed(&workplace("odd"), &[CLIENT, each]);
@@ -41,7 +40,7 @@ fn a_solution_that_ends_hangs_or_grows_gets_a_clear_result() {
     }
 }
 
-#[test]
+#[tier::run]
 fn a_failure_replays_and_an_invariant_counts_except_in_grading() {
     let cell = r#"let report = odd(6).stage(1);
         assert_eq!(report.to_string(), odd(6).stage(1).to_string());
@@ -65,7 +64,7 @@ fn a_failure_replays_and_an_invariant_counts_except_in_grading() {
     }
 }
 
-#[test]
+#[tier::run]
 fn stable_storage_is_no_substitute_for_the_disk() {
     let file = workplace("stable").join("key_value.rs");
     let stable = "fn has_stable_storage(&self) -> bool { true }\n    fn on_start(";
@@ -77,7 +76,7 @@ fn stable_storage_is_no_substitute_for_the_disk() {
     assert!(said.contains("remove `has_stable_storage`"), "{said}");
 }
 
-#[test]
+#[tier::run]
 fn a_half_finished_solution_gets_part_of_the_points_and_a_next_step() {
     let file = workplace("half").join("key_value.rs");
     std::fs::write(&file, std::fs::read_to_string(&file).unwrap().replace("cx.sync();", ""))

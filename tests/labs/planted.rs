@@ -1,8 +1,8 @@
 //! Each reference solution passes, and fails a stage with any of its mistakes.
 
-use crate::planting::{mistakes, plant_all};
-use crate::solved::passes;
-use crate::{here, printed, seeds, workplace};
+use super::planting::{mistakes, plant_all};
+use super::solved::passes;
+use super::{here, printed, seeds, workplace};
 
 fn judges(lab: usize, name: &str) {
     let text = std::fs::read_to_string(here().join(format!("mistakes/{name}.txt"))).unwrap();
@@ -33,32 +33,27 @@ fn judges(lab: usize, name: &str) {
     assert!(missed.is_empty(), "{missed:#?}\nThe verdicts are in {}", folder.display());
 }
 
-#[test]
-#[ignore = "mistakes: compiles a solution"]
+#[tier::full(grading)]
 fn key_value() {
     judges(1, "key_value");
 }
 
-#[test]
-#[ignore = "mistakes: compiles a solution"]
+#[tier::full(grading)]
 fn primary_backup() {
     judges(2, "primary_backup");
 }
 
-#[test]
-#[ignore = "mistakes: compiles a solution"]
+#[tier::full(grading)]
 fn replicated_log() {
     judges(3, "replicated_log");
 }
 
-#[test]
-#[ignore = "mistakes: compiles a solution"]
+#[tier::full(grading)]
 fn sharded_store() {
     judges(4, "sharded_store");
 }
 
-#[test]
-#[ignore = "mistakes: compiles a solution"]
+#[tier::full(grading)]
 fn transactions() {
     judges(5, "transactions");
 }

@@ -1,7 +1,7 @@
 //! Correct solutions of other designs pass too, and the handouts show what is saved.
 
+use super::{here, printed, seeds, workplace};
 use crate::common::{pillars, shown};
-use crate::{here, printed, seeds, workplace};
 
 /// A cell that fails unless `solution` gets all points with each seed.
 pub fn passes() -> String {
@@ -15,8 +15,7 @@ pub fn passes() -> String {
     )
 }
 
-#[test]
-#[ignore = "exercises: compiles four solutions"]
+#[tier::full(grading)]
 fn solutions_of_other_designs_pass() {
     for name in ["chain", "multi_paxos", "configurations", "coordinator"] {
         let said = printed(&workplace(name), &[&format!(":load {name}.rs"), &passes()]);
@@ -24,15 +23,13 @@ fn solutions_of_other_designs_pass() {
     }
 }
 
-#[test]
-#[ignore = "exercises: runs the handouts"]
+#[tier::full(grading)]
 fn the_handouts_show_what_is_saved() {
     let ran = pillars().arg("check").arg(here().join("../../notebooks/labs")).output().unwrap();
     assert!(ran.status.success(), "{}", shown(&ran));
 }
 
-#[test]
-#[ignore = "exercises: runs for five seconds"]
+#[tier::full(grading)]
 fn a_solution_survives_a_kill_in_real_processes_only_with_its_sync() {
     let folder = workplace("real");
     let source = std::fs::read_to_string(folder.join("key_value.rs")).unwrap();

@@ -3,9 +3,9 @@
 //!
 //! The first seed is the course's. A mistake that names the words of its report is rare, and must be found with each seed.
 
+use super::planting::{mistakes, plant_all};
+use super::{here, printed, seeds};
 use crate::common::scratch;
-use crate::planting::{mistakes, plant_all};
-use crate::{here, printed, seeds};
 use std::path::PathBuf;
 
 const STEPS: [&str; 6] =
@@ -24,7 +24,7 @@ fn workplace(name: &str) -> PathBuf {
     folder
 }
 
-#[test]
+#[tier::run]
 fn each_mistake_names_one_place_in_the_notebooks() {
     for step in STEPS {
         let text = listed(step);
@@ -34,38 +34,32 @@ fn each_mistake_names_one_place_in_the_notebooks() {
     }
 }
 
-#[test]
-#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+#[tier::full(grading)]
 fn register() {
     the_fuzzer_finds_the_mistakes_and_passes_the_solution("1-register");
 }
 
-#[test]
-#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+#[tier::full(grading)]
 fn election() {
     the_fuzzer_finds_the_mistakes_and_passes_the_solution("2-election");
 }
 
-#[test]
-#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+#[tier::full(grading)]
 fn log() {
     the_fuzzer_finds_the_mistakes_and_passes_the_solution("3-log");
 }
 
-#[test]
-#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+#[tier::full(grading)]
 fn store() {
     the_fuzzer_finds_the_mistakes_and_passes_the_solution("4-store");
 }
 
-#[test]
-#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+#[tier::full(grading)]
 fn snapshots() {
     the_fuzzer_finds_the_mistakes_and_passes_the_solution("5-snapshots");
 }
 
-#[test]
-#[ignore = "mistakes: fuzzes a step with each of its mistakes"]
+#[tier::full(grading)]
 fn membership() {
     the_fuzzer_finds_the_mistakes_and_passes_the_solution("6-membership");
 }

@@ -8,7 +8,7 @@ use pillars_lecture::ties::{Run, Tie};
 use pillars_lecture::{Lecture, deck, edits};
 use serde_json::json;
 
-use crate::support::*;
+use super::support::*;
 
 #[test]
 fn every_chapter_is_public_as_a_whole_and_agrees_with_its_deck_and_its_ties() {

@@ -9,7 +9,7 @@ use pillars_lecture::document::Document;
 use pillars_lecture::{Lecture, deck, edits};
 use serde_json::{Value, json};
 
-use crate::support::*;
+use super::support::*;
 
 const NOTE: &str = "\n\n### Private notes\n\nSECRET";
 

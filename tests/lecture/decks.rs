@@ -6,7 +6,7 @@ use pillars_lecture::Lecture;
 use pillars_lecture::deck::{self, authoring};
 use serde_json::{Value, json};
 
-use crate::support::*;
+use super::support::*;
 
 const CODE: &str = "impl Voter {
     // Once a term.

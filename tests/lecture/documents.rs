@@ -7,7 +7,7 @@ use pillars_lecture::document::Document;
 use pillars_lecture::edits::{self, Edit, Saved};
 use serde_json::{Value, json};
 
-use crate::support::*;
+use super::support::*;
 
 fn parsed(root: &Value) -> pillars_lecture::Result<Document> {
     Document::parse(Path::new("x.ipynb"), &root.to_string())

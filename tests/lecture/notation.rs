@@ -7,7 +7,7 @@ use pillars_lecture::notation::{self, solutions};
 use pillars_lecture::{Result, text};
 use serde_json::{Value, json};
 
-use crate::support::*;
+use super::support::*;
 
 fn cells_after(text: &str, earlier: &[Value]) -> Result<Vec<Value>> {
     let saved = text::convert(Path::new("a.md"), text, earlier)?.strictly()?.bytes();

@@ -5,7 +5,7 @@ use pillars_lecture::deck::authoring;
 use pillars_lecture::rendition::{self, Notes, Solutions};
 use serde_json::{Value, json};
 
-use crate::support::*;
+use super::support::*;
 
 const MARKERS: [&str; 36] = [
     "# Private notes",

@@ -8,7 +8,7 @@ use base64::prelude::BASE64_STANDARD;
 use flate2::write::ZlibEncoder;
 use serde_json::json;
 
-use crate::support::*;
+use super::support::*;
 
 /// What `pillars slides --confirm` wrote for the slides of [`talk`] in 86bfbf12.
 const EARLIER_CONFIRMATION: &str =

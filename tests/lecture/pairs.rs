@@ -8,7 +8,7 @@ use pillars_lecture::document::Document;
 use pillars_lecture::pair::{self, Keep};
 use serde_json::{Value, json};
 
-use crate::support::*;
+use super::support::*;
 
 const TEXT: &str =
     "# A ring\n\n```rust\n//| label: key\nlet key = 21;\n```\n\n## Messages\n\nCount them.\n";

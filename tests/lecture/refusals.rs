@@ -3,7 +3,7 @@
 use pillars_lecture::{Lecture, quarto};
 use serde_json::json;
 
-use crate::support::*;
+use super::support::*;
 
 /// Each passage has its fault in its last line that is no fence.
 const FOREIGN: [(&str, &str); 21] = [

@@ -4,7 +4,7 @@ use pillars_lecture::Lecture;
 use pillars_lecture::rendition::{self, Solutions, handout};
 use serde_json::json;
 
-use crate::support::*;
+use super::support::*;
 
 #[test]
 fn the_first_deck_has_all_that_was_typed() {

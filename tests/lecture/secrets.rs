@@ -1,7 +1,7 @@
 //! Plants secrets in every private place of random lectures, and misspells the marks as people do.
 //!
 //! Each secret is withheld, or else the lecture is refused, and every other word reaches the page.
-//! `LECTURES=20000 cargo test --test lecture secrets` tries more.
+//! `LECTURES=20000 cargo test lecture::secrets` tries more.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use pillars_lecture::rendition::{self, Notes, Solutions};
 use pillars_lecture::{Lecture, Result};
 use serde_json::{Value, json};
 
-use crate::support::*;
+use super::support::*;
 
 // In each passage, a mark stands between « and », `SECRET` for a private word, and `WORD` for a public one.
 

@@ -5,7 +5,7 @@ use pillars_lecture::rendition::{Solutions, handout};
 use pillars_lecture::ties::{Prose, Run, Tie};
 use serde_json::{Value, json};
 
-use crate::support::*;
+use super::support::*;
 
 const TYPED: &str = "{{slow pages: #}}";
 

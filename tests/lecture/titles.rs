@@ -5,7 +5,7 @@ use pillars_lecture::course::Readme;
 use pillars_lecture::rendition::{self, Notes};
 use serde_json::json;
 
-use crate::support::*;
+use super::support::*;
 
 fn course_with(readme: impl AsRef<[u8]>) -> Readme {
     let folder = Folder::new();

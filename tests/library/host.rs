@@ -1,4 +1,4 @@
-//! What linking the library does to a program. `.ci/full api` also runs this with the feature `notebook`.
+//! What linking the library does to a program. `.ci/full library` also runs this with the feature `notebook`.
 
 use std::hash::{BuildHasher, RandomState};
 use std::process::Command;

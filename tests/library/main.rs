@@ -6,8 +6,10 @@ mod precision;
 mod said;
 
 mod builtin_stores;
+mod calibration;
 mod cap;
 mod cluster;
+mod doubts;
 mod experiment_measures;
 mod failed_requests;
 mod figures;

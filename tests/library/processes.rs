@@ -1,7 +1,7 @@
 //! Protocols in real processes, with kills and restarts. A busy machine may let any request time out, so the tests ask
 //! again, and assert only what holds whether or not such a request has taken effect.
 
-#[path = "../models/tools/actors/protocols/mod.rs"]
+#[path = "../tools/actors/protocols/mod.rs"]
 mod protocols;
 #[path = "../../benches/store/raft.rs"]
 mod raft;

@@ -1,10 +1,15 @@
-//! The tests of the tools, which use several pillars. Each pillar has a test program of its own in its folder.
+//! Each model against theory, and the library's stores under its checkers.
 
+mod columns;
 mod precision;
 mod said;
 mod seeds;
 mod units;
 
-mod calibration;
-mod doubts;
-mod tools;
+mod control;
+mod intelligence;
+mod request;
+mod state;
+mod stores;
+mod truth;
+mod work;

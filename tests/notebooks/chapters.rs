@@ -1,7 +1,7 @@
 //! The chapters as they are kept: each ran as it stands, and has the parts that a chapter needs.
 
+use super::{root, source};
 use crate::common::notebooks::{chapters, read_notebook as notebook};
-use crate::{root, source};
 
 /// The text of the cell with a chapter's goals, prerequisites and time. It is the first cell, or follows the opening animation.
 pub fn goals_of(chapter: &serde_json::Value) -> String {
@@ -140,7 +140,7 @@ fn the_result_of_a_prediction_is_hidden() {
                 let html = &cell["outputs"][0]["data"]["text/html"];
                 assert_eq!(html[0], "<!-- click to show -->\n", "{name}, cell {id}");
                 hidden += 1;
-            } else if crate::has_tag(cell, &["claims"]) {
+            } else if super::has_tag(cell, &["claims"]) {
                 assert!(
                     text.starts_with("// Checks"),
                     "{name}: the first line of {id} shows a claim"

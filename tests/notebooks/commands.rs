@@ -55,7 +55,7 @@ fn check_tells_what_a_notebook_shows_no_longer_and_accept_keeps_what_it_shows() 
 
 /// The first sweep has 5 points; the chart, the claim and what follows from them need all. The second would be of
 /// another factor where the cell that sets it has not come to its end.
-#[test]
+#[tier::run]
 fn a_sweep_in_parts_gives_the_bytes_of_one_run() {
     let dir = scratch("parts");
     let notebook = dir.join("sweep.ipynb");
@@ -99,7 +99,7 @@ fn a_sweep_in_parts_gives_the_bytes_of_one_run() {
     assert!(status == Some(1) && said.contains("choose an --index from 0 to 1"), "{said}");
 }
 
-#[test]
+#[tier::run]
 fn a_run_says_which_points_it_reuses_but_the_notebook_does_not() {
     let dir = scratch("reused");
     let (notebook, parts) = (dir.join("sweep.ipynb"), dir.join("parts"));
@@ -128,7 +128,7 @@ fn a_run_says_which_points_it_reuses_but_the_notebook_does_not() {
     assert!(passed && !said.contains("points from"), "{said}");
 }
 
-#[test]
+#[tier::run]
 fn saved_points_are_reused_until_a_file_that_they_rest_on_changes() {
     let dir = scratch("changed-data");
     std::fs::create_dir(dir.join("logs")).unwrap();

@@ -23,14 +23,14 @@ fn accepted(name: &str, cells: &[&str], [old, new]: [&str; 2], tags: &[&str]) ->
     (folder, saved["edits"][0]["cells"][0]["outputs"][0]["data"]["text/plain"].clone())
 }
 
-#[test]
+#[tier::run]
 fn an_edit_reaches_its_result_through_other_cells() {
     let cells =
         ["let quorum = 3;", "let overlaps = 2 * quorum > 5;", "assert!(overlaps);", "overlaps"];
     assert_eq!(accepted("edit-between", &cells, ["3", "2"], &[]).1, "false");
 }
 
-#[test]
+#[tier::run]
 fn a_deleted_method_is_gone() {
     let method = "impl Store { fn quorum(&self) -> u32 { 3 } }";
     let rule = "trait Rule { fn quorum(&self) -> u32 { 1 } } struct Store; impl Rule for Store {}";
@@ -38,7 +38,7 @@ fn a_deleted_method_is_gone() {
     assert_eq!(accepted("edit-deletes", &cells, [method, ""], &[]).1, "1");
 }
 
-#[test]
+#[tier::run]
 fn the_files_are_those_of_the_sound_code() {
     let write = r#"std::fs::write("result", &n)?;
         std::fs::create_dir_all(&n)?;
@@ -52,7 +52,7 @@ fn the_files_are_those_of_the_sound_code() {
     assert!(!folder.join("2").exists());
 }
 
-#[test]
+#[tier::run]
 fn an_ignored_output_is_saved_but_not_compared() {
     let cells = ["let n = 3;", "(n, std::time::SystemTime::now())"];
     let (_, saved) = accepted("edit-ignored", &cells, ["3", "2"], &["nbval-ignore-output"]);

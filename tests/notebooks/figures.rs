@@ -1,7 +1,7 @@
 //! The numbers of the figures are typed in the text, so they can get out of step.
 
+use super::source;
 use crate::common::notebooks::{chapters, read_notebook};
-use crate::source;
 
 /// The numbers, such as `9.3`, that follow the word "Figure" in a text.
 fn figures_named(text: &str) -> Vec<&str> {

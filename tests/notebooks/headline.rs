@@ -1,7 +1,7 @@
 //! What the chapters on queues, quorums, CAP and consensus have beyond the others.
 
+use super::{root, source};
 use crate::common::notebooks::read_notebook;
-use crate::{root, source};
 use serde_json::Value;
 
 const CHAPTERS: [&str; 7] = [

@@ -5,9 +5,9 @@
 //!
 //! Where the mistake is in a system of actors, the explanations of its counterexamples are checked too.
 
+use super::has_tag;
 use crate::common::notebooks::{chapters, read_notebook};
 use crate::common::{pillars, scratch, shown};
-use crate::has_tag;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -108,12 +108,19 @@ fn every_algorithm_has_a_mistake_to_plant() {
     }
 }
 
+#[tier::run]
+fn a_claim_fails_for_each_mistake_in_the_chapter_on_quorums() {
+    check_mistakes("05-quorums");
+}
+
 /// With `CHAPTER=06-cap`, only for the mistakes of that chapter.
-#[test]
-#[ignore = "mistakes: compiles every algorithm of the course"]
+#[tier::full(chapters)]
 fn a_claim_fails_for_each_planted_mistake() {
-    let wanted = std::env::var("CHAPTER").unwrap_or_default();
-    let is_wanted = |path: &PathBuf| wanted.is_empty() || path.file_stem().unwrap() == &*wanted;
+    check_mistakes(&std::env::var("CHAPTER").unwrap_or_default());
+}
+
+fn check_mistakes(wanted: &str) {
+    let is_wanted = |path: &PathBuf| wanted.is_empty() || path.file_stem().unwrap() == wanted;
     let [folder, out] = ["planted", "planted-run"].map(|it| scratch(&format!("{it}-{wanted}")));
     for name in ["data", "shared"] {
         let original = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks").join(name);

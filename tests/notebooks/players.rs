@@ -2,9 +2,9 @@
 //!
 //! No chapter runs here. One small notebook makes the library show each of its players and style sheets.
 
+use super::results::{POSITIONS, joined, unpacked};
 use crate::common::notebooks::{notebook_of, read_notebook};
 use crate::common::{pillars, scratch, shown};
-use crate::results::{POSITIONS, joined, unpacked};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
@@ -94,7 +94,7 @@ fn the_saved_players_are_those_of_the_library() {
     let current = players_in(&samples);
 
     let (mut outdated, mut seen) = (vec![], BTreeSet::new());
-    for file in files_with_outputs(&crate::root().join("notebooks")) {
+    for file in files_with_outputs(&super::root().join("notebooks")) {
         let saved = players_in(&file);
         if let Some(code) = saved.difference(&current).next() {
             outdated.push(format!("{}: {:.100}", file.display(), code.replace('\n', " ")));

@@ -1,7 +1,7 @@
 //! What the book checks in its pages agrees with the chapters.
 
+use super::{has_tag, root, source};
 use crate::common::notebooks::{chapters, read_notebook};
-use crate::{has_tag, root, source};
 use serde_json::Value;
 
 fn questions(cell: &Value) -> &[Value] {

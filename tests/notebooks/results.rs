@@ -140,7 +140,7 @@ impl Accepted {
     }
 }
 
-#[test]
+#[tier::run]
 fn another_player_passes_and_stays_until_it_is_renewed_but_another_run_fails() {
     let behind_slider = format!("explore(slider(\"n\", 1..=2, 1), |_| {VIEW});");
     let it = Accepted::new("results-player", &[VIEW, &behind_slider, "1 + 1"]);
@@ -175,7 +175,7 @@ fn another_player_passes_and_stays_until_it_is_renewed_but_another_run_fails() {
     assert!(fs::read(&it.path).unwrap() == current);
 }
 
-#[test]
+#[tier::run]
 fn a_difference_behind_two_controls_is_told_with_its_position() {
     let cell = "explore((slider(\"n\", 1..=3, 1), choice(\"unit\", [\"s\", \"ms\"])), |(n, unit)| format!(\"wait < {} {unit}\", 11 * n));";
     let it = Accepted::new("results-controls", &[cell]);
@@ -206,7 +206,7 @@ fn a_difference_behind_two_controls_is_told_with_its_position() {
     );
 }
 
-#[test]
+#[tier::run]
 fn what_a_cell_writes_into_its_html_is_compared_without_showing_base64() {
     let it = Accepted::new("results-html", &["1 + 1"]);
     let showing = |mime: &str, content: &str| {
@@ -245,7 +245,7 @@ fn what_a_cell_writes_into_its_html_is_compared_without_showing_base64() {
     assert!(it.check(&showing("text/html", &image("png", &png(1)))).0);
 }
 
-#[test]
+#[tier::run]
 fn saved_edits_keep_their_player_and_notice_another_run() {
     let path = scratch("results-edits").join("a.ipynb");
     let mut notebook: Value = serde_json::from_str(&notebook_of(&[VIEW])).unwrap();
@@ -277,7 +277,7 @@ fn saved_edits_keep_their_player_and_notice_another_run() {
     assert!(fs::read_to_string(&file).unwrap() == current);
 }
 
-#[test]
+#[tier::run]
 fn the_number_of_a_thread_is_no_result() {
     let path = scratch("results-overflow").join("a.ipynb");
     let cell = "fn depth(n: u64) -> u64 { std::hint::black_box(depth(n + 1)) + 1 }\ndepth(0)";

@@ -11,8 +11,7 @@ fn the_chapters_and_the_exercises_are_easy_to_read() {
     assert!(ran.status.success(), "{}", shown(&ran));
 }
 
-#[test]
-#[ignore = "run: starts rustfmt for each cell"]
+#[tier::run]
 fn all_notebooks_are_formatted() {
     let notebooks = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks");
     let folders = ["exercises/source", "labs", "store"].map(|folder| notebooks.join(folder));
@@ -20,8 +19,7 @@ fn all_notebooks_are_formatted() {
     assert!(ran.status.success(), "{}", shown(&ran));
 }
 
-#[test]
-#[ignore = "exercises: runs replicas under hundreds of faults"]
+#[tier::full(chapters)]
 fn the_steps_of_the_store_show_what_is_saved_and_the_solved_ones_pass() {
     let store = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/store");
     let ran = pillars().arg("check").arg(&store).output().unwrap();
@@ -41,8 +39,7 @@ fn the_steps_of_the_store_show_what_is_saved_and_the_solved_ones_pass() {
 
 /// A student runs all cells of a step, and then goes back and solves the exercises in order. The starters of the later
 /// exercises are then already defined, and must not make a right answer fail.
-#[test]
-#[ignore = "exercises: runs replicas under hundreds of faults"]
+#[tier::full(chapters)]
 fn the_steps_of_the_store_can_be_solved_after_all_cells_have_run() {
     let store = Path::new(env!("CARGO_MANIFEST_DIR")).join("notebooks/store");
     let (folder, out) = (scratch("steps"), scratch("steps-solved"));
@@ -75,7 +72,7 @@ fn the_steps_of_the_store_can_be_solved_after_all_cells_have_run() {
 }
 
 fn is_exercise(cell: &serde_json::Value) -> bool {
-    crate::has_tag(cell, &["exercise"])
+    super::has_tag(cell, &["exercise"])
 }
 
 /// The text of a cell's last output.

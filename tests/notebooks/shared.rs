@@ -1,7 +1,7 @@
 //! What chapters share: copies of code, and links to each other's cells.
 
+use super::{has_tag, root, source};
 use crate::common::notebooks::{chapters, read_notebook};
-use crate::{has_tag, root, source};
 use serde_json::Value;
 use std::collections::BTreeMap;
 

@@ -1,8 +1,8 @@
 //! The times that the chapters state fit their contents, and the syllabus adds them up to even weeks.
 
-use crate::chapters::goals_of;
+use super::chapters::goals_of;
+use super::{has_tag, root, source};
 use crate::common::notebooks::{chapters, read_notebook};
-use crate::{has_tag, root, source};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -1,9 +1,9 @@
 //! Each topic and each item of the outline has a section with running code. The index in docs/chapters.md
-//! says where, and `UPDATE_INDEX=1 cargo test --test notebooks topics::` writes it anew.
+//! says where, and `UPDATE_INDEX=1 cargo test topics::` writes it anew.
 
+use super::outline::{FURTHER_ENTRIES, Item, NAMED_SYSTEMS, OUTLINE, SYSTEMS, TOPICS};
+use super::{has_tag, root, source};
 use crate::common::notebooks::{chapters, read_notebook};
-use crate::outline::{FURTHER_ENTRIES, Item, NAMED_SYSTEMS, OUTLINE, SYSTEMS, TOPICS};
-use crate::{has_tag, root, source};
 use std::collections::BTreeSet;
 
 /// The cells of a chapter from one heading to the next.

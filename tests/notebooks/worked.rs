@@ -1,8 +1,8 @@
 //! Each coding exercise has one solution, directly below its answer cell. It shows the whole solved cell of the folder
 //! `solutions`, which tests/clients/chapters/test_solved.py runs in place of the answer cell, as a reader would paste it.
 
+use super::{has_tag, root, source};
 use crate::common::notebooks::{chapters, read_notebook};
-use crate::{has_tag, root, source};
 use serde_json::Value;
 use std::path::Path;
 

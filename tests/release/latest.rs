@@ -1,9 +1,9 @@
 //! The programs that the latest release showed to its users still run. Their claims hold, except for those that the
 //! changelog names.
 
+use super::{passes, record_current_versions};
 use crate::common::notebooks::read_notebook;
 use crate::common::{pillars, scratch};
-use crate::{passes, record_current_versions};
 use pillars_ipc::{ALL_CLAIMS, CLAIM};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,16 +22,22 @@ const FAILING: &[(&str, &str)] = &[];
 const GUIDE_WITH_POLARS: &str = "docs/reference.md";
 const GUIDE_WITH_MEMCACHED: &str = "docs/stores.md";
 
+#[tier::run]
+fn a_chapter_a_step_a_lab_and_a_guide_run() {
+    let files = ["notebooks/06-cap.ipynb", "notebooks/store/1-register.ipynb", "docs/students.md"];
+    let release = Release::unpack("sample");
+    release.run(&files.map(str::to_owned));
+    passes(pillars().arg("judge").arg(release.0.join("tests/labs/solutions/key_value.rs")));
+}
+
 /// Chapter 12b needs polars. It reads recorded measurements, so it starts no servers.
-#[test]
-#[ignore = "releases: needs git's history and polars"]
+#[tier::full(library)]
 fn the_chapters_run() {
     let release = Release::unpack("chapters");
     release.run(&release.files("notebooks", "ipynb"));
 }
 
-#[test]
-#[ignore = "releases: needs git's history"]
+#[tier::full(library)]
 fn the_steps_and_the_labs_run_as_they_are_handed_out() {
     let release = Release::unpack("handouts");
     let handouts = ["notebooks/store", "notebooks/labs"].map(|it| release.files(it, "ipynb"));
@@ -39,8 +45,7 @@ fn the_steps_and_the_labs_run_as_they_are_handed_out() {
 }
 
 /// An unsolved exercise is no error, so we must look for its tick.
-#[test]
-#[ignore = "releases: needs git's history"]
+#[tier::full(library)]
 fn the_solved_steps_solve_their_exercises() {
     let release = Release::unpack("solved");
     for (file, cells) in release.run(&release.files("notebooks/store/solved", "ipynb")) {
@@ -57,8 +62,7 @@ fn the_solved_steps_solve_their_exercises() {
 }
 
 /// The handouts have only empty handlers, which use little of the library.
-#[test]
-#[ignore = "releases: needs git's history"]
+#[tier::full(library)]
 fn the_solutions_of_the_labs_pass_the_judge() {
     let solutions = Release::unpack("labs").0.join("tests/labs/solutions");
     for lab in ["key_value", "primary_backup", "replicated_log", "sharded_store", "transactions"] {
@@ -66,8 +70,7 @@ fn the_solutions_of_the_labs_pass_the_judge() {
     }
 }
 
-#[test]
-#[ignore = "releases: needs git's history"]
+#[tier::full(library)]
 fn the_guides_run() {
     let release = Release::unpack("guides");
     // The guide to logs reads the chapters' data.
@@ -80,8 +83,7 @@ fn the_guides_run() {
     release.run(&guides);
 }
 
-#[test]
-#[ignore = "releases: needs git's history and polars"]
+#[tier::full(library)]
 fn the_guide_with_polars_runs() {
     let release = Release::unpack("polars");
 
@@ -99,14 +101,12 @@ fn the_guide_with_polars_runs() {
     release.run(&[GUIDE_WITH_POLARS.to_owned()]);
 }
 
-#[test]
-#[ignore = "releases: needs git's history and memcached"]
+#[tier::full(library)]
 fn the_guide_with_memcached_runs() {
     Release::unpack("memcached").run(&[GUIDE_WITH_MEMCACHED.to_owned()]);
 }
 
 #[test]
-#[ignore = "releases: belongs with the tests that rely on the list"]
 fn the_changelog_names_the_claims_that_fail() {
     for (_, cell) in FAILING {
         assert!(include_str!("../../CHANGELOG.md").contains(&format!("`{cell}`")), "{cell}");
@@ -114,8 +114,7 @@ fn the_changelog_names_the_claims_that_fail() {
 }
 
 /// Chapter 4 has no corrected result.
-#[test]
-#[ignore = "releases: needs git's history"]
+#[tier::full(library)]
 fn saved_edits_are_still_right() {
     let chapter = Release::unpack("edits").0.join("notebooks/04-placement.ipynb");
     record_current_versions(&chapter);

@@ -1,8 +1,8 @@
 //! What users have stored with an earlier release still opens.
 
+use super::{passes, record_current_versions};
 use crate::common::notebooks::read_notebook;
 use crate::common::{pillars, scratch};
-use crate::{passes, record_current_versions};
 use std::path::Path;
 use std::process::Command;
 
@@ -21,8 +21,7 @@ fn findings(notebook: &Path) -> Vec<String> {
     sentences.filter(is_finding).map(without_tick).collect()
 }
 
-#[test]
-#[ignore = "releases: belongs with the other tests of stored data"]
+#[tier::full(library)]
 fn a_copied_live_session_and_its_confirmed_deck_pass_the_check() {
     let folder = scratch("stored-lecture");
     let archive = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/release/stored/lecture.tar.xz");

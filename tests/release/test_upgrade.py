@@ -2,9 +2,7 @@
 
 import csv
 import hashlib
-import os
 import shutil
-from pathlib import Path
 from urllib.parse import parse_qs
 
 from user import CHAPTER, PATIENCE, PYTHON, RELEASE, ROOT, User
@@ -38,7 +36,7 @@ class FromTheFirstVersion(User):
     def install_earlier(cls):
         """Its wheel and its library are built once for each compiler."""
         compiler = hashlib.sha256(cls.runs("rustc", "-vV", cwd=cls.clone).encode()).hexdigest()[:16]
-        kept = Path(os.environ.get("PILLARS_CI_CACHE", ROOT / "target"), f"release-{cls.EARLIER}-{compiler}")
+        kept = ROOT / f"target/release-{cls.EARLIER}-{compiler}"
         cls.library, cls.kept_library = cls.home / ".local/share/pillars/library", kept / "library"
         if not (kept / "wheel").exists():
             cls.pip_install("pip")
@@ -142,7 +140,7 @@ class FromTheFourthVersion(FromTheFirstVersion):
         pages = self.home / "site/notebooks"
         self.assertIn("Reveal.initialize", (pages / "05-quorums.slides.html").read_text())
         self.assertIn(">Break it here<", (pages / "05-quorums.html").read_text())
-        # The part `older` follows the link in a browser.
+        # `.ci/full release` follows the link in a browser.
         link = parse_qs((STORED / "link.txt").read_text().strip("#\n"))
         for name in link["board"] + link["code"]:
             self.assertIn(f"&quot;{name}&quot;", (pages / "05-quorums.html").read_text())

@@ -1,6 +1,6 @@
 //! The conventions of the models, which `src/library/models/lib.rs` states.
 
-use crate::sources::{MODELS, code, sources};
+use super::sources::{MODELS, code, sources};
 use std::collections::BTreeSet;
 
 /// Methods with another signature, on which readers' notebooks rely. None may be added.
@@ -59,7 +59,7 @@ fn arguments_are_checked_by_one_module() {
 
 #[test]
 fn a_test_that_compares_with_theory_bounds_the_width_of_the_interval() {
-    for (file, text) in sources("tests/models") {
+    for (file, text) in ["tests/models", "tests/tools"].into_iter().flat_map(sources) {
         let is_bounded = !text.contains("error_in_half_widths(") || file.ends_with("precision.rs");
         assert!(is_bounded, "{file} should call precise_error; see tests/models/precision.rs");
     }

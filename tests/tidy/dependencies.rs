@@ -1,6 +1,6 @@
 //! Which crates and files may use which dependencies.
 
-use crate::sources::{MODELS, code, root, sources, uses};
+use super::sources::{MODELS, code, root, sources, uses};
 use std::collections::BTreeSet;
 
 const UNIX: &[&str] = &[
@@ -68,18 +68,12 @@ fn no_crate_depends_on_one_it_must_not_know() {
     ];
     for (manifest, names) in forbidden {
         let text = std::fs::read_to_string(root().join(manifest)).unwrap();
-        // The tests of the models read their results as cells do. The models themselves must not.
-        let text = text.replace("[dev-dependencies]\npillars-course", "[dev-dependencies]\n#");
+        let table: toml::Table = text.parse().unwrap();
+        let targets = table.get("target").and_then(toml::Value::as_table).into_iter().flatten();
+        let lists = targets.filter_map(|(_, it)| it.get("dependencies"));
+        let lists = Vec::from_iter(lists.chain(table.get("dependencies")));
         for name in names {
-            let named =
-                |line: &str| line.split(['=', '.']).next().is_some_and(|key| key.trim() == name);
-            // `name = ["..."]` is a feature, `name = { opt-level = 1 }` a line of a profile.
-            let is_feature = |line: &str| {
-                line.split_once('=').is_some_and(|(_, value)| value.trim_start().starts_with('['))
-            };
-            let depends = text
-                .lines()
-                .any(|line| named(line) && !is_feature(line) && !line.contains("opt-level"));
+            let depends = lists.iter().any(|list| list.get(name).is_some());
             assert!(!depends, "{manifest} depends on {name}");
         }
     }
@@ -87,8 +81,7 @@ fn no_crate_depends_on_one_it_must_not_know() {
 
 /// Lints and tests build the library with polars with its default feature, and the engine builds it without. If one
 /// dependency had other features in these two builds, polars would be compiled twice.
-#[test]
-#[ignore = "run: downloads polars"]
+#[tier::run]
 fn polars_is_compiled_once() {
     let crates = |arguments: &[&str]| {
         let mut cargo = std::process::Command::new(env!("CARGO"));
@@ -118,10 +111,11 @@ fn a_plain_dependency_replaces_nothing_of_the_c_library() {
 
 /// The settings with which the kernel builds the two parts of the library for cells.
 const FOR_CELLS: &str = "rustc --lib --config=src/kernel/prebuild/library.toml --features=notebook,pillars-unix/stand-ins";
+const ALL_TESTS: &str = "test --workspace --exclude=pillars-polars --exclude=pillars-evcxr";
 const WHOLE: &str = "--package=pillars-course --no-default-features";
 
 /// How cargo compiles all that a crate depends on, if it is run with these arguments.
-fn units_below(name: &str, arguments: &str) -> BTreeSet<String> {
+fn units_below(package: &str, arguments: &str) -> BTreeSet<String> {
     let mut cargo = std::process::Command::new(env!("CARGO"));
     cargo.args(arguments.split(' ')).args(["--locked", "--unit-graph", "-Zunstable-options"]);
     let listed = cargo.env("RUSTC_BOOTSTRAP", "1").current_dir(root()).output().unwrap();
@@ -133,7 +127,9 @@ fn units_below(name: &str, arguments: &str) -> BTreeSet<String> {
         Vec::from_iter(needed.map(|it| &units[it["index"].as_u64().unwrap() as usize]))
     };
 
-    let is_it = |it: &&serde_json::Value| it["target"]["name"] == name && it["mode"] == "build";
+    let is_it = |it: &&serde_json::Value| {
+        it["pkg_id"].as_str().unwrap().contains(&format!("#{package}@")) && it["mode"] == "build"
+    };
     let (mut open, mut found) = (needed(units.iter().find(is_it).unwrap()), BTreeSet::new());
     while let Some(unit) = open.pop() {
         let mut profile = unit["profile"].clone();
@@ -149,22 +145,34 @@ fn units_below(name: &str, arguments: &str) -> BTreeSet<String> {
 }
 
 /// One feature or setting that differs anywhere below the models makes cargo optimise them a second time.
-#[test]
+#[tier::run]
 fn the_models_are_compiled_once_for_cells_and_tests() {
-    let for_cells = units_below("pillars_models", &format!("{FOR_CELLS} {WHOLE}"));
-    let for_tests = units_below("pillars_models", "test");
-    let others: Vec<_> = for_cells.symmetric_difference(&for_tests).collect();
-    assert!(
-        others.is_empty(),
-        "align these in Cargo.toml or src/library/core/Cargo.toml: {others:#?}"
-    );
+    let for_cells = units_below("pillars-models", &format!("{FOR_CELLS} {WHOLE}"));
+    for command in ["test", ALL_TESTS] {
+        let for_tests = units_below("pillars-models", command);
+        let others: Vec<_> = for_cells.symmetric_difference(&for_tests).collect();
+        assert!(
+            others.is_empty(),
+            "align these in Cargo.toml or src/library/core/Cargo.toml: {others:#?}"
+        );
+    }
+}
+
+#[tier::run]
+fn the_program_is_compiled_once_for_all_commands() {
+    let for_users = units_below("pillars-cli", "build");
+    for command in ["run", "build --package=pillars-cli", "test", ALL_TESTS] {
+        let again = units_below("pillars-cli", command);
+        let others = Vec::from_iter(again.difference(&for_users));
+        assert!(others.is_empty(), "`cargo {command}` compiles these again: {others:#?}");
+    }
 }
 
 /// Otherwise a process would have two copies of a crate, each with its own statics.
 #[test]
 fn the_base_and_the_whole_library_share_their_crates() {
-    let base = units_below("pillars_base", &format!("{FOR_CELLS} --package=pillars-base"));
-    let whole = units_below("pillars", &format!("{FOR_CELLS} {WHOLE}"));
+    let base = units_below("pillars-base", &format!("{FOR_CELLS} --package=pillars-base"));
+    let whole = units_below("pillars-course", &format!("{FOR_CELLS} {WHOLE}"));
     let others: Vec<_> = base.difference(&whole).collect();
     assert!(others.is_empty(), "align these in src/library/pillars/Cargo.toml: {others:#?}");
 }

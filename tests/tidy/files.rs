@@ -1,6 +1,6 @@
 //! What is committed, and what the documentation names.
 
-use crate::sources::root;
+use super::sources::root;
 
 #[test]
 fn nothing_committed_names_a_machine() {

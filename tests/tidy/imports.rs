@@ -1,6 +1,6 @@
 //! The import graph within a crate. A module counts together with its submodules.
 
-use crate::sources::{code, sources};
+use super::sources::{code, sources};
 use std::collections::{BTreeMap, BTreeSet};
 
 type Path = Vec<String>;

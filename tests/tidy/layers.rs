@@ -1,6 +1,6 @@
 //! The layers of the program `pillars`.
 
-use crate::sources::sources;
+use super::sources::sources;
 
 /// Unit tests count too. An item that both a command and a lower layer need belongs in the lower layer.
 #[test]

@@ -1,6 +1,6 @@
 //! A test in a file that nothing names would never run, and nobody would notice.
 
-use crate::sources::{root, sources};
+use super::sources::{root, sources};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -63,51 +63,21 @@ fn metadata() -> serde_json::Value {
     serde_json::from_slice(&cargo.output().unwrap().stdout).unwrap()
 }
 
+/// `cargo test`, nextest and `.ci/full` would all pass over such a test.
 #[test]
-fn every_package_is_tested_by_default_or_by_the_check() {
-    let (metadata, check) = (metadata(), table_of_jobs());
-    let by_default = metadata["workspace_default_members"].as_array().unwrap();
-    for package in metadata["packages"].as_array().unwrap() {
-        let name = package["name"].as_str().unwrap();
-        let tests_it = |line: &str| line.contains(&format!("--package {name}"));
-        assert!(by_default.contains(&package["id"]) || check.lines().any(tests_it), "{name}");
+fn no_test_is_ignored_without_a_tier_or_left_out_by_its_manifest() {
+    for (file, text) in ["src", "tests"].into_iter().flat_map(sources) {
+        let is_ignored = text.lines().any(|line| line.trim_start().starts_with("#[ignore"));
+        assert!(!is_ignored || file == "src/shared/tier/lib.rs", "{file}: use `#[tier::run]`");
     }
-}
 
-#[test]
-fn every_test_program_is_run_by_default_or_by_a_check() {
-    let (metadata, jobs) = (metadata(), table_of_jobs());
-    let named: BTreeSet<&str> =
-        jobs.split("--test ").filter_map(|rest| rest.split_whitespace().next()).collect();
-    let packages = metadata["packages"].as_array().unwrap().iter();
-    let targets = packages.flat_map(|package| package["targets"].as_array().unwrap());
-    for target in targets.filter(|it| it["kind"][0] == "test" && it["test"] == false) {
-        assert!(named.contains(target["name"].as_str().unwrap()), "{}", target["name"]);
-    }
-}
-
-/// The command of each job that runs tests. The table itself refuses a Python file that no job runs.
-fn table_of_jobs() -> String {
-    let script = "import table; [print(job.command) for job in table.jobs(None) if job.part]";
-    let ran = std::process::Command::new("python3")
-        .args(["-c", script])
-        .current_dir(root().join(".ci/jobs"))
-        .output()
-        .unwrap();
-    assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
-    String::from_utf8(ran.stdout).unwrap()
-}
-
-#[test]
-fn every_python_test_that_is_left_to_cargo_is_started_by_a_rust_test() {
-    let folder = root().join("tests/clients");
-    let rust = std::fs::read_to_string(folder.join("main.rs")).unwrap();
-    let entries =
-        |folder| std::fs::read_dir(folder).into_iter().flatten().map(|it| it.unwrap().path());
-    for file in entries(folder.clone()).flat_map(entries) {
-        let is_marked =
-            std::fs::read_to_string(&file).is_ok_and(|it| it.contains("pytest.mark.cargo"));
-        let name = file.strip_prefix(&folder).unwrap();
-        assert_eq!(rust.contains(&format!("{name:?}")), is_marked, "{name:?}");
+    for package in metadata()["packages"].as_array().unwrap() {
+        let targets = package["targets"].as_array().unwrap().iter();
+        for target in targets.filter(|it| it["test"] == false && it["kind"][0] != "bench") {
+            let folder = Path::new(target["src_path"].as_str().unwrap()).parent().unwrap();
+            for (file, text) in sources(folder.canonicalize().unwrap().to_str().unwrap()) {
+                assert!(!text.contains("\n#[cfg(test)]"), "nothing runs the tests of {file}");
+            }
+        }
     }
 }

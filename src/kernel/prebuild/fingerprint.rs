@@ -35,10 +35,13 @@ pub(crate) fn of(
     add("rustc", toolchain.version.as_bytes());
     let lock = read(&root.join("Cargo.lock"))?;
     let crates = crate::lock::crates_of(&String::from_utf8_lossy(&lock), package);
-    add("crates", crates.unwrap_or_default().1.as_bytes());
+    let crates = crates.unwrap_or_default().1;
+    add("crates", crates.as_bytes());
     let workspace = read(&root.join("Cargo.toml"))?;
+    let workspace = String::from_utf8_lossy(&workspace).parse().unwrap_or_default();
+    add("features", declarations(&workspace, &crates).as_bytes());
     for name in profiles {
-        add("profile", profile(&String::from_utf8_lossy(&workspace), name).as_bytes());
+        add("profile", profile(&workspace, name).as_bytes());
     }
     add("settings", &read(&root.join(crate::goal::SETTINGS))?);
     for folder in folders {
@@ -51,9 +54,15 @@ pub(crate) fn of(
     Ok(digest[..DIGITS].to_owned())
 }
 
+/// How a workspace manifest declares these crates, each of which is a line that begins with its name.
+fn declarations(manifest: &toml::Table, crates: &str) -> String {
+    let declared =
+        |line: &str| manifest.get("workspace")?.get("dependencies")?.get(line.split(' ').next()?);
+    crates.lines().filter_map(declared).map(ToString::to_string).collect()
+}
+
 /// The settings of a profile in a workspace manifest, without comments and layout.
-fn profile(manifest: &str, name: &str) -> String {
-    let manifest: toml::Table = manifest.parse().unwrap_or_default();
+fn profile(manifest: &toml::Table, name: &str) -> String {
     let settings = manifest.get("profile").and_then(|profiles| profiles.get(name));
     settings.map(ToString::to_string).unwrap_or_default()
 }
@@ -165,10 +174,18 @@ mod tests {
     }
 
     #[test]
+    fn only_the_features_of_the_librarys_own_dependencies_count() {
+        let text = "[workspace.dependencies]\nrand.features = ['std']\nclap.features = ['derive']";
+        let of = |text: &str| declarations(&text.parse().unwrap(), "libc 0.2.0\nrand 0.10.0\n");
+        assert_ne!(of(&text.replace("std", "alloc")), of(text));
+        assert_eq!(of(&text.replace("derive", "env")), of(text));
+    }
+
+    #[test]
     fn only_the_profile_of_cells_counts() {
         let text = "[profile.dev]\ndebug = 1\n# note\n[profile.cells]\n# why\nopt-level = 1\n\n[profile.cells.package.\"*\"]\nopt-level = 3\n[lints]\na = 1\n";
-        let differs =
-            |old, new| profile(&text.replace(old, new), "cells") != profile(text, "cells");
+        let of = |text: &str| profile(&text.parse().unwrap(), "cells");
+        let differs = |old, new| of(&text.replace(old, new)) != of(text);
         assert!(
             differs("opt-level = 1", "opt-level = 2") && differs("opt-level = 3", "opt-level = 2")
         );

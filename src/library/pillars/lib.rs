@@ -61,6 +61,11 @@ pub mod scope;
 #[cfg(unix)]
 pub mod warm;
 
+// The manifest names these only for their features.
+#[cfg(unix)]
+use pollster as _;
+use {base64 as _, chrono as _, pillars_data as _, pillars_ipc as _};
+
 #[cfg(unix)]
 pub mod cell {
     //! The runtime of a cell. The code that the engine generates around a cell calls it; users do not need it.

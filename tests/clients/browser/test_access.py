@@ -10,7 +10,7 @@ from playwright.sync_api import Locator, expect
 from test_invitation_results import prediction, proposal
 from test_start_page import FOLDED, Student, solved
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.full(part="kernel")
 
 MOST_TABS = 80
 OUR_PARTS = (

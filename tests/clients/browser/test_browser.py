@@ -11,12 +11,9 @@ import time
 import unittest
 
 import nbformat
-import pytest
 from listening import listens
 from PIL import Image, ImageChops, ImageStat
 from playwright.sync_api import expect, sync_playwright
-
-pytestmark = pytest.mark.run
 
 CHAPTER = pathlib.Path(__file__).parents[3] / "notebooks/01b-variability.ipynb"
 PATIENCE = 300  # seconds, for a machine that has other things to do

@@ -8,7 +8,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_outp
 from playwright.sync_api import Locator, expect
 from test_browser import Lab
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.full(part="chapters")
 
 SUM = {"name": "The sum", "choices": ["4", "5"], "answer": "5"}
 SIGN = {"name": "Its sign", "choices": ["plus", "minus"], "answer": "plus"}

@@ -12,7 +12,7 @@ from front_end import NOTEBOOKS
 from playwright.sync_api import expect
 from test_browser import Lab
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.full(part="chapters")
 
 
 class Invitations(Lab):

@@ -12,7 +12,7 @@ from nbformat.v4 import new_code_cell, new_notebook
 from playwright.sync_api import expect
 from test_browser import Lab
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.full(part="kernel")
 
 BAIT = "<img src=x onerror=alert(1)>"
 STORES = f"""let busy = Scenario::nodes(5).arrivals(Arrivals::poisson(0.1)).service(Distribution::exponential(0.5));

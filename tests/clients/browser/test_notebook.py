@@ -6,8 +6,6 @@ from jupyter_client.manager import start_new_kernel
 from playwright.sync_api import expect
 from test_browser import PATIENCE, Lab
 
-pytestmark = pytest.mark.browser
-
 COMMAND = "Run Cell and the Stale Cells That It Needs"
 CELLS = [
     "let nodes = 3;",
@@ -132,6 +130,7 @@ class Notebook(Lab):
             self.result(6, "[30, 50, 5]")
             self.check(8)
 
+    @pytest.mark.full(part="kernel")
     def test_a_warning_links_to_its_cells_and_nothing_runs_by_itself(self):
         self.begin("linked.ipynb")
         self.retype(0, "let nodes = 7;")
@@ -192,6 +191,7 @@ class Notebook(Lab):
         self.result(2, "false")
         self.check(4)
 
+    @pytest.mark.full(part="kernel")
     def test_a_run_that_was_not_saved_removes_no_mark(self):
         self.begin("unsaved.ipynb", OVERLAP)
         self.retype(0, "let w = 1;")
@@ -205,6 +205,7 @@ class Notebook(Lab):
         self.page.get_by_role("button", name="Reload").click()
         self.check(4, 0, 1, 2)
 
+    @pytest.mark.full(part="kernel")
     def test_an_edit_that_a_busy_kernel_never_saw_is_marked(self):
         self.begin("busy.ipynb", OVERLAP)
         self.retype(3, 'println!("begun"); std::thread::sleep(std::time::Duration::from_secs(600));')
@@ -214,6 +215,7 @@ class Notebook(Lab):
         self.restart()
         self.marked(0, 1, 2, 3)
 
+    @pytest.mark.full(part="kernel")
     def test_a_console_and_a_reload_leave_the_marks_on(self):
         self.begin("console.ipynb", OVERLAP)
         with self.page.expect_response(lambda it: "/workspaces/" in it.url and "console:" in str(it.request.post_data)):
@@ -226,6 +228,7 @@ class Notebook(Lab):
         self.check(4, 0, 1, 2)
         self.result(2, "false")
 
+    @pytest.mark.full(part="kernel")
     def test_a_second_notebook_of_a_kernel_says_that_it_has_no_marks(self):
         self.begin("first.ipynb", OVERLAP)
         self.write("other.ipynb", ["w"])
@@ -234,6 +237,7 @@ class Notebook(Lab):
         self.open("other.ipynb")
         expect(self.page.get_by_text("are not marked here")).to_be_in_viewport()
 
+    @pytest.mark.full(part="kernel")
     def test_a_page_without_the_extension_gets_warnings_from_a_kernel_that_had_it(self):
         self.begin("fallback.ipynb", OVERLAP)
         self.save()
@@ -244,6 +248,7 @@ class Notebook(Lab):
             self.press(at, "Control+Enter")
             expect(self.cells.nth(at)).to_contain_text(words)
 
+    @pytest.mark.full(part="kernel")
     def test_the_command_goes_on_past_a_failed_claim_that_the_cell_does_not_need(self):
         self.begin("claimed.ipynb", ["let w = 2;", 'claim("Quorums overlap.", w + 2 > 3);', "w"])
         self.retype(0, "let w = 1;")
@@ -264,6 +269,7 @@ class Notebook(Lab):
         self.page.goto(f"{self.address}notebooks/{name}?token={self.token}")
         self.cells = self.page.locator(".jp-Notebook .jp-CodeCell")
 
+    @pytest.mark.full(part="kernel")
     def test_the_name_of_a_promise_does_not_become_a_formula(self):
         check = r'Rules::new(0, |_, _| ()).at_end(r"keep \(a\) small", |it| *it == 1).model_check()'
         self.begin("names.ipynb", [check, r'println!("EVCXR_BEGIN_CONTENT text/html\n\\(b\\)\nEVCXR_END_CONTENT");'])
@@ -271,6 +277,7 @@ class Notebook(Lab):
         expect(self.cells.first.locator(".jp-OutputArea")).to_contain_text(r"keep \(a\) small")
         expect(self.cells.first.locator("mjx-container")).to_have_count(0)
 
+    @pytest.mark.full(part="kernel")
     def test_notebook_7_has_the_marks_and_the_command(self):
         self.begin_in_notebook_7("seven.ipynb", ["let nodes = 3;", "nodes + 100"])
         expect(self.page.locator(".pillars-notebook")).to_have_count(1)
@@ -280,6 +287,7 @@ class Notebook(Lab):
         self.result(1, "104")
         self.check(2)
 
+    @pytest.mark.full(part="kernel")
     def test_notebook_7_without_the_extension_runs_cells_and_warns(self):
         self.disable_extension()
         self.begin_in_notebook_7("without.ipynb", ["let nodes = 3;", "let links = nodes * nodes;", "links"])
@@ -296,6 +304,7 @@ class Notebook(Lab):
         self.choose("Run", "Run All Cells")
         expect(outputs).to_have_text(["16"])
 
+    @pytest.mark.full(part="kernel")
     def test_another_kernel_hears_nothing_and_gets_no_command(self):
         kernelspec = {"name": "python3", "display_name": "Python 3", "language": "python"}
         cells = [nbformat.v4.new_code_cell(code) for code in ("x = 1", "x + 1")]

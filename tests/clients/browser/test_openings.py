@@ -12,7 +12,7 @@ from offline import COUNT_FRAMES
 from playwright.sync_api import Locator, Page, expect
 from test_browser import Lab
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.full(part="chapters")
 
 LAPTOP = (1366, 768)
 # For each chapter, the parts of its opening that the story is about: a selector, and their text.

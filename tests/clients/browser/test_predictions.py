@@ -10,8 +10,6 @@ from front_end import NOTEBOOKS
 from playwright.sync_api import sync_playwright
 from test_browser import QUIET, browser
 
-pytestmark = pytest.mark.run
-
 EXTENSION = NOTEBOOKS.parent / "src/labextension"
 ADDRESS = "http://localhost/"
 

@@ -10,7 +10,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell
 from playwright.sync_api import Locator, expect
 from test_start_page import FOLDED, Student
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.full(part="kernel")
 
 INTRODUCTION, EVENTUAL = "00-pillars.ipynb", "06b-answering-at-once.ipynb"
 ERROR = '.jp-OutputArea [data-mime-type="application/vnd.jupyter.stderr"]'

@@ -11,7 +11,7 @@ import test_browser
 from offline import exported
 from playwright.sync_api import expect
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.full(part="kernel")
 
 NAME = "<img src=x> $a_1$ & co"
 CELLS = [

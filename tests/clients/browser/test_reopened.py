@@ -9,7 +9,7 @@ from election import ELECTION, TWO_LEADERS
 from playwright.sync_api import expect
 from test_browser import PATIENCE, Lab
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.full(part="kernel")
 
 QUEUE = 'LiveView::of_queue("Shop", &Queue::mm1(1.2, 1.0), 200.0, 1).play();'
 SLIDER = 'interact(slider("n", 1..=9, 1), |n| Bundle::plain("n").with("text/html", format!("<b>{n}</b>")));'

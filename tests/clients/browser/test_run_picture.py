@@ -14,7 +14,7 @@ from offline import exported
 from playwright.sync_api import expect
 from test_browser import Lab, brightness
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.full(part="kernel")
 
 HOSTILE = "<img src=x> $5 or $6"
 SCHEDULE = "\n".join([*TWO_LEADERS[:5], "node 2 misses from node 0: Ask(1)", *TWO_LEADERS[5:]])

@@ -17,7 +17,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_outp
 from playwright.sync_api import Locator, expect
 from test_browser import PATIENCE, Lab
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.full(part="kernel")
 
 KERNEL = {"name": "pillars", "display_name": "Rust (Pillars)", "language": "rust"}
 FOLDED = {"tags": ["hide-input"], "jupyter": {"source_hidden": True}}

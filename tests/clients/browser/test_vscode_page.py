@@ -7,8 +7,6 @@ from one_kernel import OneKernel
 from playwright.sync_api import expect, sync_playwright
 from test_browser import QUIET, browser
 
-pytestmark = pytest.mark.run
-
 # The Jupyter extension gives JupyterLab's variables their light values in every theme, and a widget a white background.
 PAGE = """<html style="--jp-layout-color0: white; --jp-ui-font-color1: rgba(0, 0, 0, 0.87);
   --vscode-editor-background: {paper}; --vscode-editor-foreground: {ink}">

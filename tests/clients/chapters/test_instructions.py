@@ -15,9 +15,8 @@ from itertools import pairwise
 
 import nbformat
 import pytest
+from chapters import each_chapter
 from front_end import NOTEBOOKS, close_outline, kernel, outdated, outputs, underlines
-
-pytestmark = pytest.mark.exercises
 
 MARK = "**Break it.**"
 CENTRAL_CHAPTERS = ("00", "01", "05", "06", "07a")
@@ -43,6 +42,7 @@ def saved_text(cell):
     return "".join(it.get("text", "") + it.get("data", {}).get("text/plain", "") for it in cell.outputs)
 
 
+@each_chapter()
 def test_each_instruction_has_the_one_form_and_an_entry(chapter):
     cells = nbformat.read(chapter, 4).cells
     texts = [cell for cell in cells if cell.cell_type == "markdown"]
@@ -75,6 +75,7 @@ def client():
         yield client
 
 
+@each_chapter()
 def test_the_predictions_show_and_later_runs_give_what_is_saved(chapter, client):
     cells = {cell.id: cell for cell in nbformat.read(chapter, 4).cells}
     assert outdated(client, code(cells.values())) == []
@@ -101,6 +102,7 @@ def test_the_predictions_show_and_later_runs_give_what_is_saved(chapter, client)
     run_unchanged(client, cells.values())
 
 
+@each_chapter()
 def test_no_cell_is_underlined_before_any_has_run(chapter, client):
     cells = code(nbformat.read(chapter, 4).cells)
     outdated(client, cells)

@@ -8,7 +8,7 @@ import copy
 import sys
 
 import nbformat
-import pytest
+from chapters import each_chapter
 from nbconvert.preprocessors import CoalesceStreamsPreprocessor
 from nbformat.v4 import new_code_cell
 from pages import assert_that_the_page_has_the_figures
@@ -42,7 +42,7 @@ def solved(committed, solutions):
     return notebook
 
 
-@pytest.mark.exercises
+@each_chapter("01", "05", "06")
 def test_the_exercises_can_be_solved_and_all_else_shows_the_same(chapter, tmp_path):
     committed, file = nbformat.read(chapter, 4), tmp_path / chapter.name
     nbformat.write(solved(committed, solutions_of(chapter)), file)

@@ -12,7 +12,7 @@ from nbformat.v4 import new_code_cell
 from programs import ROOT
 from test_nbgrader import EXERCISES, WALLED, Course, errors
 
-pytestmark = pytest.mark.grading
+pytestmark = pytest.mark.full(part="grading")
 
 
 def graded(course, sources, *options):

@@ -20,7 +20,7 @@ from test_homework_files import zipped
 from test_nbgrader import WALLED, Course
 
 
-@pytest.mark.older
+@pytest.mark.full(part="release")
 class EarlierCourse(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
@@ -42,7 +42,7 @@ class EarlierCourse(unittest.TestCase):
         self.assertEqual([self.points(it, "consensus")[0] for it in ("solved", "idle")], [7, 0])
 
 
-@pytest.mark.older
+@pytest.mark.full(part="release")
 def test_a_stored_homework_course_is_graded(tmp_path):
     shutil.unpack_archive(ROOT / "tests/release/stored/homework.tar.xz", tmp_path)
     shutil.copytree(tmp_path / "solutions/ada", tmp_path / "submitted/ada")
@@ -56,7 +56,7 @@ def test_a_stored_homework_course_is_graded(tmp_path):
         assert ada.code_score == ada.max_code_score > bob.code_score == 0
 
 
-@pytest.mark.releases
+@pytest.mark.full(part="grading")
 def test_a_course_whose_program_wrote_blanks_gets_a_safe_upload_and_keeps_its_markers(tmp_path):
     def earlier(*words):
         path = os.pathsep.join([os.path.dirname(sys.executable), os.environ["PATH"]])
@@ -98,7 +98,7 @@ def test_a_course_whose_program_wrote_blanks_gets_a_safe_upload_and_keeps_its_ma
 
 
 @WALLED
-@pytest.mark.releases
+@pytest.mark.full(part="grading")
 def test_a_running_course_with_a_set_of_its_own_is_isolated_and_repeats_no_grade(tmp_path):
     def earlier(*words):
         passes(sys.executable, program, *words, PATH=f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}")
@@ -135,7 +135,7 @@ def test_a_running_course_with_a_set_of_its_own_is_isolated_and_repeats_no_grade
 
 
 @WALLED
-@pytest.mark.releases
+@pytest.mark.full(part="grading")
 def test_a_course_for_plain_nbgrader_gets_the_isolation_with_one_command(tmp_path):
     course = Course(tmp_path, files_of("70ca1fa2", tmp_path) / "notebooks/exercises")
     assert "is renewed" in homework("upgrade", course.folder)
@@ -143,7 +143,7 @@ def test_a_course_for_plain_nbgrader_gets_the_isolation_with_one_command(tmp_pat
     assert read.outputs[0].data["text/plain"] == "false"
 
 
-@pytest.mark.older
+@pytest.mark.full(part="release")
 def test_an_upgrade_is_previewed_and_keeps_tasks_marks_and_comments(tmp_path):
     def marks(folder=tmp_path):
         with Gradebook(f"sqlite:///{folder}/gradebook.db") as book:

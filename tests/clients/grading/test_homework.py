@@ -7,8 +7,6 @@ import unittest
 from dataclasses import replace
 from pathlib import Path
 
-import pytest
-
 sys.path.append(str(Path(__file__).parents[3] / "notebooks/exercises"))
 from homework import Refusal, roster
 from homework.course import Course
@@ -24,8 +22,6 @@ from homework.sets.queues import Queues
 from homework.sets.quorums import Quorums
 from homework.task import Answers, Task
 from homework.trial import checked
-
-pytestmark = pytest.mark.run
 
 SEED = os.environ.get("HOMEWORK_SEED", "any seed should pass these tests")
 WITHOUT_KERNEL = [it for name, it in SETS.items() if name != "hw-paxos"]

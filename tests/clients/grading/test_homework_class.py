@@ -18,7 +18,7 @@ from homework.sets.mistakes import MISTAKES, schedule
 from homework.sets.paxos import JUDGE, Paxos, literal, observed
 from homework.task import Answers, Output, Task
 
-pytestmark = pytest.mark.grading
+pytestmark = pytest.mark.full(part="grading")
 
 NAMES = [f"student {number}" for number in range(200)]
 

@@ -26,7 +26,7 @@ from homework.sets.paxos import Paxos
 from homework.task import Answers, Output, Unreadable, Wrong
 from homework.trial import instances
 
-pytestmark = pytest.mark.grading
+pytestmark = pytest.mark.full(part="grading")
 
 FORMS = {
     ("number", "is read as 2.5"): [

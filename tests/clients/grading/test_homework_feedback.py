@@ -97,7 +97,7 @@ def mark_by_hand(course: Path, student: str) -> None:
         book.db.commit()
 
 
-@pytest.mark.grading
+@pytest.mark.full(part="grading")
 def test_feedback_goes_back_through_canvas_as_a_notebook(tmp_path):
     def received() -> dict[int, str]:
         files = canvas(
@@ -148,7 +148,7 @@ def test_feedback_goes_back_through_canvas_as_a_notebook(tmp_path):
     assert list(received()) == [32]
 
 
-@pytest.mark.older
+@pytest.mark.full(part="release")
 def test_a_course_of_the_first_version_goes_out_through_moodle_without_an_upgrade(tmp_path):
     def program() -> dict[Path, bytes]:
         return {it: it.read_bytes() for it in course.glob("homework/**/*.py")}

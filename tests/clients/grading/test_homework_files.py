@@ -20,8 +20,6 @@ from homework.sets import SETS
 from homework.sets.mistakes import PROGRAM
 from homework.submission import ELSEWHERE, cells_in, prepared
 
-pytestmark = pytest.mark.run
-
 NAME = "hw-paxos"
 TASK = SETS[NAME].of("", "")
 PLACE = f"32/{NAME}/{NAME}.ipynb"

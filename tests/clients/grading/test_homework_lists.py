@@ -14,8 +14,6 @@ from homework.report import Report
 from homework.sheet import Sheet
 from homework.upload import Points, Requests, take_list, write_upload
 
-pytestmark = pytest.mark.run
-
 CANVAS = """Student,ID,SIS User ID,SIS Login ID,Section,Week 1 (71),Quiz (72)
 ,,,,,Manual Posting,
     Points Possible,,,,,12.00,5.00

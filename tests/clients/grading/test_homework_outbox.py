@@ -22,8 +22,6 @@ from homework.collect import Collection
 from homework.course import Course
 from homework.report import Report
 
-pytestmark = pytest.mark.run
-
 NAMES = ["Min Kim", "Min Kim", "../../x", "Eve_701_assignsubmission_file_", "701", ".hidden", "~tilde", "李伟", "anon"]
 
 

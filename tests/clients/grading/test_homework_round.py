@@ -22,7 +22,7 @@ from test_homework import SEED
 from homework.notebook import render
 from homework.sets import SETS
 
-pytestmark = pytest.mark.grading
+pytestmark = pytest.mark.full(part="grading")
 
 CLASS = """Name,ID
 José Núñez,solved

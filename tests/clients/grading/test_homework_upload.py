@@ -17,8 +17,6 @@ from homework.course import Course
 from homework.report import Report
 from homework.upload import Requests, write_upload
 
-pytestmark = pytest.mark.run
-
 NAMES = ("hw-queues", "hw-cap")
 # The headings and a row of each platform's export, and the headings of the file that goes back.
 FORMS = {

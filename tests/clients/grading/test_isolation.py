@@ -6,7 +6,6 @@ import shutil
 from pathlib import Path
 
 import nbformat
-import pytest
 from nbformat.v4 import new_code_cell
 from programs import ROOT
 from test_configuration import graded
@@ -14,8 +13,6 @@ from test_homework_fairness import homework
 from test_homework_files import zipped
 from test_homework_outbox import worksheet
 from test_nbgrader import WALLED, Course, errors
-
-pytestmark = pytest.mark.grading
 
 NAME = "hw-quorums"
 # What a cell learns about its own kernel's sockets.

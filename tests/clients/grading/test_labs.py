@@ -12,7 +12,7 @@ import pytest
 from nbformat.v4 import new_code_cell
 from test_nbgrader import EXERCISES, WALLED, Course, cell, errors
 
-pytestmark = pytest.mark.grading
+pytestmark = pytest.mark.full(part="grading")
 
 HANDOUTS = sorted((EXERCISES.parent / "labs").glob("*.ipynb"))
 REFERENCES = EXERCISES.parents[1] / "tests/labs/solutions"

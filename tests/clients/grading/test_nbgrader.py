@@ -20,7 +20,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell, new_raw_cell
 from nbgrader.api import Gradebook
 from nbgrader.utils import determine_grade
 
-pytestmark = pytest.mark.grading
+pytestmark = pytest.mark.full(part="grading")
 
 EXERCISES = pathlib.Path(__file__).parents[3] / "notebooks/exercises"
 # The tests of the project are in test_project.py, and those of the labs in test_labs.py.

@@ -11,7 +11,7 @@ import pytest
 from nbformat.v4 import new_code_cell
 from test_nbgrader import EXERCISES, WALLED, Course, cell, errors
 
-pytestmark = pytest.mark.grading
+pytestmark = pytest.mark.full(part="grading")
 
 STORE = EXERCISES.parent / "store"
 STEPS = sorted(path.name for path in (EXERCISES / "source").glob("store*"))

@@ -6,7 +6,7 @@ import pytest
 from front_end import NOTEBOOKS, code_of, kernel, needed_by, outdated, outputs
 from nbformat.v4 import new_code_cell
 
-pytestmark = pytest.mark.exercises
+pytestmark = pytest.mark.full(part="chapters")
 
 PLAYER = pathlib.Path(__file__).with_name("boards.rs").read_text("utf-8")
 STALE = '|calls, _| one_after(calls, "write 1 → ok", "read → nil")'

@@ -9,10 +9,7 @@ import time
 import unittest
 
 import psutil
-import pytest
 from jupyter_client.manager import start_new_kernel
-
-pytestmark = pytest.mark.run
 
 ROOT = pathlib.Path(__file__).parents[3]
 

@@ -2,10 +2,7 @@
 import time
 import uuid
 
-import pytest
 from one_kernel import OneKernel
-
-pytestmark = pytest.mark.run
 
 
 class Comms(OneKernel):

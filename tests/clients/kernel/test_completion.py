@@ -114,7 +114,6 @@ CHANGES = {
 }
 
 
-@pytest.mark.run
 class Completion(OneKernel):
     @classmethod
     def setUpClass(cls):
@@ -201,10 +200,9 @@ class CopiedStores(OneKernel):
                     self.printed(source.replace(line, changed))
                     self.assertNotEqual(self.outcome(name)[1], run)
 
-    @pytest.mark.run
     def test_a_copy_runs_as_the_original_does_until_a_line_is_changed(self):
         self.copy_and_compare(CHANGES)
 
-    @pytest.mark.other
+    @pytest.mark.full(part="kernel")
     def test_the_copies_of_the_other_stores_run_as_their_originals_do(self):
         self.copy_and_compare([name for name in STORES if name not in CHANGES])

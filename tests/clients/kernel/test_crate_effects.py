@@ -6,7 +6,7 @@ import sqlite3
 import pytest
 from test_endings import Kernel, needs_stand_ins
 
-pytestmark = [pytest.mark.other, needs_stand_ins]
+pytestmark = [pytest.mark.full(part="kernel"), needs_stand_ins]
 
 CRASH = "std::process::abort();"
 PATIENCE = 1200

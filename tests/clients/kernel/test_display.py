@@ -9,12 +9,9 @@ import time
 import unittest
 
 import nbformat
-import pytest
 from jupyter_client.manager import start_new_kernel
 from one_kernel import without_status
 from nbclient import NotebookClient
-
-pytestmark = pytest.mark.run
 
 ENV = {**os.environ, "PILLARS_OUTPUT_MB": "2"}
 

@@ -10,8 +10,6 @@ from nbformat.v4 import new_code_cell, new_notebook
 from nbgrader.utils import determine_grade
 from programs import ROOT, pillars
 
-pytestmark = pytest.mark.run
-
 WAIT = "fn wait(load: f64) -> Estimate { Queue::mm1(load, 1.0).simulate(Trials::runs(10)).wait }"
 SWEEP = 'let loads = sweep("load", &[0.5, 1.1, 1.2]).measured("simulated", wait);'
 TAKEN = """use pillars::tools::doubt::with_doubts;

@@ -6,7 +6,7 @@ import unittest
 import pytest
 from jupyter_client.manager import start_new_kernel
 
-pytestmark = pytest.mark.other
+pytestmark = pytest.mark.full(part="kernel")
 
 # Other edits with `SEEDS="10 60"`.
 SEEDS = range(*map(int, os.environ.get("SEEDS", "0 4").split()))

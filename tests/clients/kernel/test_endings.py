@@ -9,7 +9,6 @@ import unittest
 import pytest
 from jupyter_client.manager import start_new_kernel
 
-pytestmark = pytest.mark.cargo
 needs_stand_ins = pytest.mark.skipif(sys.platform != "linux", reason="only Linux stops waits and notices effects")
 
 FOREVER = "std::time::Duration::from_secs(1000)"

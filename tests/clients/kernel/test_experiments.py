@@ -103,7 +103,6 @@ def outputs_of(cells, sources):
     return {source: (printed[source] + values[source]).strip("\n") for source in sources}
 
 
-@pytest.mark.run
 def test_it_shows_what_it_says_and_only_the_overloaded_queue_has_a_doubt(tmp_path):
     pillars("run", GUIDE, "--output-dir", tmp_path)
     cells = [it for it in nbformat.read(tmp_path / "experiments.ipynb", 4).cells if it.cell_type == "code"]
@@ -116,7 +115,6 @@ def test_it_shows_what_it_says_and_only_the_overloaded_queue_has_a_doubt(tmp_pat
     assert without_figure == {*said, blocks("Two designs")[0].strip(), overloaded, accepted}
 
 
-@pytest.mark.run
 def test_further_protocols_show_what_is_expected():
     headings = ["A proxy and a server", "A ring, and listed calls"]
     cells = executed("pillars", *(block for heading in headings for block in blocks(heading, page=FURTHER)))
@@ -124,7 +122,6 @@ def test_further_protocols_show_what_is_expected():
     assert (len(cells), len(said)) == (12, 7) and outputs_of(cells, said) == said
 
 
-@pytest.mark.run
 def test_further_measures_hold_without_a_doubt():
     failover, terms = blocks("A change of leader", page=FURTHER)
     further = [failover, terms, *blocks("Further measures", page=FURTHER)]
@@ -133,7 +130,6 @@ def test_further_measures_hold_without_a_doubt():
     assert [cell.source for cell in cells if "<figure" not in shown(cell)] == [terms]
 
 
-@pytest.mark.run
 @pytest.mark.parametrize("name", COMBINATIONS)
 def test_settings_work_together(name):
     # A false claim makes its cell fail.
@@ -141,7 +137,6 @@ def test_settings_work_together(name):
     assert "✓" in shown(cell, "text/plain") and "? " not in shown(cell, "text/plain")
 
 
-@pytest.mark.run
 def test_help_leads_to_it_with_an_example_that_runs():
     with run_kernel(kernel_name="pillars") as client:
         replies = [client.execute_interactive(query, timeout=300) for query in ("?CAP", "?partition", "?split brain")]
@@ -151,14 +146,14 @@ def test_help_leads_to_it_with_an_example_that_runs():
     assert "“stale” goes" in shown(executed("pillars", re.search(r"(?s)```rust\n(.*?)```", pages[0])[1])[0])
 
 
-@pytest.mark.polars
+@pytest.mark.full(part="library")
 def test_results_over_time_are_a_data_frame():
     code = """let sums = alone.by_node().table().frame().lazy().select([col("stale").sum(), col("median").max()]);
         assert_eq!(Table::from(sums.collect()?).column("stale"), [alone.total().stale as f64]);"""
     executed("pillars", *blocks("A store"), *blocks("A partition"), code)
 
 
-@pytest.mark.api
+@pytest.mark.full(part="library")
 def test_its_test_passes_in_a_cargo_project(tmp_path):
     package = '[package]\nname = "own"\nedition = "2024"\n[lib]\npath = "lib.rs"\n[profile.dev]\ndebug = false\n'
     (tmp_path / "Cargo.toml").write_text(package + blocks("In a test", "toml")[0])
@@ -169,7 +164,7 @@ def test_its_test_passes_in_a_cargo_project(tmp_path):
     assert "1 passed" in passes("cargo", "test", "--manifest-path", tmp_path / "Cargo.toml", cwd=ROOT)
 
 
-@pytest.mark.evcxr
+@pytest.mark.full(part="library")
 def test_the_stock_kernel_draws_figures_tables_and_verdicts(tmp_path, monkeypatch):
     command = [os.environ["PILLARS_EVCXR"], "--control_file", "{connection_file}"]
     (tmp_path / "kernels/stock").mkdir(parents=True)

@@ -18,7 +18,7 @@ import zmq
 import pytest
 from jupyter_client.manager import KernelManager, start_new_kernel
 
-pytestmark = pytest.mark.other
+pytestmark = pytest.mark.full(part="kernel")
 
 GREETING = b"\xff" + bytes(8) + b"\x7f\x03\x00NULL" + bytes(16) + bytes(32)
 PORTS = ("shell_port", "iopub_port", "stdin_port", "control_port", "hb_port")

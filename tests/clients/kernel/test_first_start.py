@@ -25,7 +25,7 @@ from jupyter_client.kernelspec import get_kernel_spec
 from listening import listens
 from test_polars_build import Kernel
 
-pytestmark = pytest.mark.engine
+pytestmark = pytest.mark.full(part="kernel")
 
 PROGRAM = get_kernel_spec("pillars").argv[0]
 PATIENCE = 600

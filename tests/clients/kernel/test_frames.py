@@ -8,7 +8,7 @@ import pytest
 from programs import pillars
 
 
-@pytest.mark.polars
+@pytest.mark.full(part="library")
 def test_an_old_notebook_shows_the_same_frames(tmp_path):
     kept = shutil.copy(Path(__file__).with_name("frames.ipynb"), tmp_path)
     pillars("run", kept, "--output-dir", tmp_path / "out")

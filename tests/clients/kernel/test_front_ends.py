@@ -1,9 +1,6 @@
 """What the kernel does for JupyterLab, for VS Code and for a client without a notebook, given the messages that each sends."""
 
-import pytest
 from one_kernel import OneKernel
-
-pytestmark = pytest.mark.run
 
 IN_JUPYTERLAB = {"cellId": "claims", "deletedCells": []}
 FALSE = 'let before = 1;\nclaim("One is two.", before == 2);\nlet after = 2;'

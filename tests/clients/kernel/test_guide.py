@@ -2,10 +2,7 @@
 import pathlib
 import re
 
-import pytest
 from one_kernel import OneKernel
-
-pytestmark = pytest.mark.run
 
 GUIDE = pathlib.Path(__file__).parents[3] / "docs/students.md"
 README = GUIDE.parents[1] / "README.md"

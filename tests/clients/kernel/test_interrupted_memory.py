@@ -59,12 +59,11 @@ class Waits:
                 self.assertEqual(self.run_cell("round(&tx, &mut rx, 50)"), "(false, 0)")
 
 
-@pytest.mark.run
 class Memory(Waits, Kernel):
     pass
 
 
-@pytest.mark.valgrind
+@pytest.mark.full(part="kernel")
 class UnderValgrind(Waits, Kernel):
     def setUp(self):
         valgrind = "valgrind --quiet --vgdb=no --error-markers=valgrind-reports,"

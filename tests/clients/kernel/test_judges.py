@@ -6,7 +6,7 @@ import re
 import pytest
 from front_end import NOTEBOOKS, code_of, kernel, needed_by, outdated, outputs
 
-pytestmark = pytest.mark.exercises
+pytestmark = pytest.mark.full(part="chapters")
 
 SOLUTIONS = pathlib.Path(__file__).parents[2] / "notebooks/solutions"
 # How the text of an output describes an animation, or lists the steps of a counterexample.

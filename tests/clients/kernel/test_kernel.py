@@ -12,10 +12,7 @@ import unittest
 
 import jupyter_kernel_test as suite
 import psutil
-import pytest
 from one_kernel import without_status
-
-pytestmark = pytest.mark.cargo
 
 
 class Welcome(suite.IopubWelcomeTests):

@@ -11,13 +11,10 @@ from typing import Any
 
 import nbformat
 import papermill  # before the module that it imports itself
-import pytest
 
 PYTHON_CODE = Path(__file__).parents[3] / "src/python"
 sys.path.insert(0, str(PYTHON_CODE))
 from pillars_kernel.papermill import ParameterError
-
-pytestmark = pytest.mark.run
 
 # A definition of `it`, a new value, and the type and the value that `it` then has.
 VALUES: list[tuple[str, Any, str]] = [

@@ -8,13 +8,10 @@ from pathlib import Path
 from typing import Any
 
 import nbformat
-import pytest
 from election import ELECTION
 from nbformat.v4 import new_code_cell, new_notebook, new_output
 from one_kernel import OneKernel
 from programs import pillars
-
-pytestmark = pytest.mark.run
 
 VIEW = 'LiveView::of_queue("one server", &Queue::mm1(0.5, 1.0), 20.0, 1)'
 PLAYED = "somebody has played with this view"

@@ -14,8 +14,6 @@ from front_end import kernel
 from jupyter_client.blocking import BlockingKernelClient
 from one_kernel import without_status
 
-pytestmark = pytest.mark.run
-
 DRAWING = '(320, 80), |root| { root.titled("Dice & coins", ("sans-serif", 30))?; Ok(()) }'
 FIGURE = f"plotters::prelude::evcxr_figure({DRAWING})"
 CHART = 'Chart::new("Waits").line("wait", &[0.5, 0.8], &[1.0, 4.0])'

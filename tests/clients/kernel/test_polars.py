@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from jupyter_client.manager import start_new_kernel
 
-pytestmark = pytest.mark.polars
+pytestmark = pytest.mark.full(part="library")
 
 GUIDE = pathlib.Path(__file__).parents[3] / "docs/reference.md"
 

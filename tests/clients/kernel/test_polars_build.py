@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from jupyter_client.manager import start_new_kernel
 
-pytestmark = pytest.mark.polars
+pytestmark = [pytest.mark.full(part="library"), pytest.mark.alone]
 
 CELL = 'df!("n" => [kept, 2])?.height()'
 LABEL = "crates of polars"

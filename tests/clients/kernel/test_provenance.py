@@ -1,9 +1,6 @@
 """A claim fails if it rests on a simulation that has raised a warning, and only then."""
 
-import pytest
 from test_doubts import WAIT, executed, text, written
-
-pytestmark = pytest.mark.run
 
 SETUP = f'{WAIT}\nfn short(wait: f64) {{ claim("It is short.", wait < 1e9); }}'
 VARIABLES = "let bad = wait(1.1); let good = wait(0.5);"

@@ -10,13 +10,10 @@ from pathlib import Path
 from typing import Any
 
 import nbformat
-import pytest
 from election import BROKEN, ELECTION, TWO_LEADERS
 from nbformat.v4 import new_code_cell, new_notebook, new_output
 from one_kernel import OneKernel
 from programs import pillars, rendition
-
-pytestmark = pytest.mark.run
 
 BOARD = f"{ELECTION}\nsystem.play();"
 QUEUE = 'LiveView::of_queue("shop", &Queue::mm1(0.5, 1.0), 20.0, 1)'

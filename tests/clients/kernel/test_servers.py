@@ -7,10 +7,7 @@ import socket
 import sys
 import time
 
-import pytest
 import test_endings
-
-pytestmark = pytest.mark.run
 
 SERVE = f"{sys.executable} -m http.server --bind 127.0.0.1"
 START = f"""use pillars::real::*;

@@ -2,10 +2,8 @@
 
 import sys
 
-import pytest
 from programs import passes, with_node_modules
 
 
-@pytest.mark.run
 def test_jupyterlabs_own_client_finds_every_message_valid(tmp_path):
     passes("node", "test.js", sys.executable, cwd=with_node_modules(tmp_path), NODE_NO_WARNINGS="1")

@@ -8,11 +8,8 @@ import threading
 import time
 import unittest
 
-import pytest
 from jupyter_client.manager import start_new_kernel
 from one_kernel import without_status
-
-pytestmark = pytest.mark.run
 
 STUCK = "std::sync::Barrier::new(2).wait();"
 

@@ -6,7 +6,7 @@ import re
 import pytest
 from front_end import NOTEBOOKS, code_of, kernel, needed_by, outdated, outputs
 
-pytestmark = pytest.mark.exercises
+pytestmark = pytest.mark.full(part="chapters")
 
 # For a constant, or for a cell and a text in it: a smaller, a larger and an impossible value, and words that the larger
 # one brings into an output.

@@ -20,8 +20,6 @@ from jupyter_client.session import Session
 from listening import listens
 from programs import ROOT
 
-pytestmark = pytest.mark.run
-
 PROGRAM = get_kernel_spec("pillars").argv[0]
 PATIENCE = 300
 WAIT = """std::fs::write("begun", "")?;

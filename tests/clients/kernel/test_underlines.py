@@ -8,8 +8,6 @@ from jupyter_client.blocking import BlockingKernelClient
 from nbformat import NotebookNode
 from nbformat.v4 import new_code_cell
 
-pytestmark = pytest.mark.run
-
 
 @pytest.fixture
 def client():

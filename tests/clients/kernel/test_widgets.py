@@ -7,13 +7,10 @@ import time
 from html import unescape
 
 import nbformat
-import pytest
 from election import BROKEN, ELECTION, TWO_LEADERS
 from nbclient import NotebookClient
 from nbconvert import HTMLExporter
 from one_kernel import OneKernel
-
-pytestmark = pytest.mark.run
 
 VIEW = "application/vnd.jupyter.widget-view+json"
 CHART = """interact(slider("utilization ρ", 0.1..=0.95, 0.05).at(0.8), |load| {

@@ -127,7 +127,7 @@ class Reader(unittest.TestCase):
         return self.page.locator("ul.search > li")
 
 
-@pytest.mark.thorough
+@pytest.mark.full(part="release")
 class Course(Reader):
     @classmethod
     def arguments(cls):
@@ -266,7 +266,7 @@ class Course(Reader):
             self.assertEqual([line for line in secrets if line and line in book], [])
 
 
-@pytest.mark.other
+@pytest.mark.full(part="publishing")
 class Lecturer(Reader):
     TITLE = 'Systems <b>& *more*</b> "101"'
 

@@ -1,5 +1,5 @@
 """What a reader can do in the book: boards, switches and questions, by mouse, touch and keyboard. It needs Rust for
-WebAssembly and axe-core, which `.ci/full book` installs."""
+WebAssembly and axe-core, which `.ci/full publishing` installs."""
 
 import json
 import os
@@ -17,7 +17,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 from playwright.sync_api import expect
 from test_book import OVERFLOW, ROOT, Reader, build
 
-pytestmark = pytest.mark.book
+pytestmark = pytest.mark.full(part="publishing")
 
 AXE = ROOT / ".ci/javascript/node_modules/axe-core/axe.min.js"
 VIOLATIONS = """axe.run({runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'], resultTypes: ['violations']})

@@ -21,7 +21,7 @@ sys.path.insert(0, str(ROOT))
 
 from book import contents
 
-pytestmark = pytest.mark.other
+pytestmark = pytest.mark.full(part="publishing")
 
 TITLE, LECTURER = "Systems <b>& *more*</b> $1$", "Zoë <i>O'Neil</i> $x$ & Co"
 README = f"""# {TITLE}

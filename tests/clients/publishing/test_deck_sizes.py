@@ -8,7 +8,7 @@ from programs import ROOT
 from slides import measured
 from test_slides import Exporting
 
-pytestmark = pytest.mark.lectures
+pytestmark = pytest.mark.full(part="publishing")
 
 
 def core_chapters():

@@ -12,7 +12,7 @@ from programs import ROOT, passes, pillars
 RELEASES = ["562a148", "9d55347", "963ef7fb", "b2494e70", "c259563b", "86bfbf12", "70ca1fa2", "3837a991"]
 # .ci/run takes the first release with exercises in every chapter, and the latest one.
 EACH_RELEASE = [
-    pytest.param(it, marks=pytest.mark.run if it in ("9d55347", "3837a991") else pytest.mark.older) for it in RELEASES
+    pytest.param(it, marks=() if it in ("9d55347", "3837a991") else pytest.mark.full(part="release")) for it in RELEASES
 ]
 
 
@@ -83,7 +83,6 @@ def test_every_answer_is_kept(tmp_path, commit):
         assert "earlier-exercises" not in texts(copy / "05-quorums.ipynb")
 
 
-@pytest.mark.run
 def test_other_commands_name_the_update_and_overwrite_nothing(tmp_path):
     copy = unpack("c259563b", "notebooks", tmp_path / "copy")
     course, _ = earlier_course(tmp_path, "c259563b", ["05-quorums"])
@@ -95,7 +94,6 @@ def test_other_commands_name_the_update_and_overwrite_nothing(tmp_path):
         assert before.items() <= contents(folder).items()
 
 
-@pytest.mark.run
 def test_a_course_gets_the_corrections_of_its_own_chapters_only(tmp_path):
     course, _ = earlier_course(tmp_path, "c259563b", ["05-quorums", "09-control"])
     quorums, control = course / "notebooks/05-quorums.ipynb", course / "notebooks/week 3/feedback.ipynb"
@@ -137,7 +135,7 @@ TOOLS = {
 }
 
 
-@pytest.mark.other
+@pytest.mark.full(part="publishing")
 def test_chapters_merge_alike_whatever_the_lecturers_tools_do_to_the_ids(tmp_path):
     """Between these two editions, most paragraphs were rewritten."""
     # jupytext would change the JupyterLab of the other tests.
@@ -163,7 +161,6 @@ def test_chapters_merge_alike_whatever_the_lecturers_tools_do_to_the_ids(tmp_pat
     assert merged["jupytext"] == merged["nothing"]
 
 
-@pytest.mark.run
 def test_a_copy_and_a_backup_of_format_1_still_work(tmp_path):
     """tests/release/stored/README.md says how this copy was made."""
     shutil.unpack_archive(ROOT / "tests/release/stored/copy.tar.xz", tmp_path, filter="data")

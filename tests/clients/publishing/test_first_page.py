@@ -3,15 +3,12 @@
 import re
 import sys
 
-import pytest
 from programs import ROOT
 
 sys.path.insert(0, str(ROOT))
 
 from book.contents import Course
 from book.first_page import EARLIER_MANUAL, introduction
-
-pytestmark = pytest.mark.run
 
 
 def test_the_first_page_has_her_text_without_the_earlier_manual(tmp_path):

@@ -9,7 +9,7 @@ import pytest
 from nbformat.v4 import new_markdown_cell, new_notebook, new_output
 from test_slides import Exporting, code, stepper
 
-pytestmark = pytest.mark.lectures
+pytestmark = pytest.mark.full(part="publishing")
 
 
 def drawing(words):

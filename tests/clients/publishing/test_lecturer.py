@@ -12,7 +12,7 @@ from playwright.sync_api import expect, sync_playwright
 from programs import ROOT, passes
 from test_browser import QUIET, browser
 
-pytestmark = pytest.mark.lectures
+pytestmark = pytest.mark.full(part="publishing")
 
 
 class Lecturer:

@@ -10,7 +10,7 @@ from playwright.sync_api import expect, sync_playwright
 from programs import ROOT
 from test_browser import QUIET, browser
 
-pytestmark = pytest.mark.quarto
+pytestmark = pytest.mark.full(part="publishing")
 
 # The lecture with which the guide shows this route.
 GUIDE = re.search(r"(?s)````markdown\n(---\n[^`]*jupyter: pillars.*?)````", (ROOT / "docs/lectures.md").read_text())[1]

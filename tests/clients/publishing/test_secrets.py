@@ -19,8 +19,6 @@ import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_output, new_raw_cell
 from programs import ROOT, passes, pillars
 
-pytestmark = pytest.mark.book
-
 # tests/lecture/notes.rs tries many more.
 MARKERS = [
     "### Private notes",
@@ -69,7 +67,6 @@ class Course:
 
         links = self.plant_files(folder)
         self.plant_lecture(links)
-        self.plant_boards()
         self.plant_notebooks()
         self.write(
             "../README.md",
@@ -210,6 +207,8 @@ class Course:
 
         self.write("own.rs", name(self.secret("board from code outside shared")))
         self.notebook("own.ipynb", new_code_cell(":load own.rs"), new_code_cell(ACTOR), board("b"))
+        # Private code replaces a function of this board, so its saved output must come from the students' version.
+        pillars("accept", self.notebooks / "boards.ipynb")
 
     def plant_text(self):
         """Unlike the rest of the course, this lecture is really run."""
@@ -234,8 +233,6 @@ class Course:
         ]
         self.write("week2.md", "\n\n".join(parts))
         pillars("accept", self.notebooks / "week2.md")
-        # Private code replaces a function of this board, so its saved output must come from the students' version.
-        pillars("accept", self.notebooks / "boards.ipynb")
 
     def plant_notebooks(self):
         for name in ("exam", "drafts/week9", "solutions/sheet", "store/solved/2", "class/handout"):
@@ -271,10 +268,18 @@ def lectures(*arguments):
     return subprocess.run(command, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.parametrize("seed", [1, 2])
-def test_no_secret_is_in_any_published_file(tmp_path, seed):
+IN_FULL = pytest.mark.full(part="publishing")
+
+
+# A board takes minutes, because the library must be compiled to WebAssembly first.
+@pytest.mark.parametrize(
+    ("seed", "has_boards"), [(0, False), pytest.param(1, True, marks=IN_FULL), pytest.param(2, True, marks=IN_FULL)]
+)
+def test_no_secret_is_in_any_published_file(tmp_path, seed, has_boards):
     course, public = Course(tmp_path, seed), tmp_path / "public"
     course.plant_text()
+    if has_boards:
+        course.plant_boards()
     every = sorted(course.notebooks.rglob("*.ipynb"))
     said = passes(
         sys.executable, ROOT / "book/build.py", "--no-guides", "--slides", "--output", public / "site", *every
@@ -295,7 +300,7 @@ def test_no_secret_is_in_any_published_file(tmp_path, seed):
     # The search would have found a secret in each kind of file.
     seen = found(course.public)
     assert {place for place, _ in seen} == set(course.public.values())
-    assert any(place == "board" and name.startswith("site/boards/") for place, name in seen)
+    assert any(place == "board" and name.startswith("site/boards/") for place, name in seen) == has_boards
     assert {
         ("shared", "site/notebooks/week1.zip/shared/model.rs"),
         ("picture", "site/notebooks/week1.slides.html"),
@@ -311,6 +316,7 @@ def test_no_secret_is_in_any_published_file(tmp_path, seed):
     assert "rooms.txt" not in withheld
 
 
+@IN_FULL
 def test_a_lecturer_can_export_what_is_private_for_herself(tmp_path):
     course = Course(tmp_path, 3)
     words = {place: word for word, place in course.secrets.items()}

@@ -11,13 +11,12 @@ SHORT = ROOT / "notebooks/short"
 NAMES = ["queues", "quorums", "cap"]
 
 
-@pytest.mark.run
 def test_the_saved_notebooks_are_what_the_texts_give():
     said = pillars("check", *(SHORT / f"{name}.md" for name in NAMES))
     assert said.count(".ipynb: unchanged") == len(NAMES) and "was edited" not in said
 
 
-@pytest.mark.book
+@pytest.mark.full(part="chapters")
 @pytest.mark.parametrize("name", NAMES)
 def test_a_lecture_runs_under_nbconvert_and_with_other_seeds(name, tmp_path):
     options = ["--execute", "--to=notebook", f"--output-dir={tmp_path}"]
@@ -27,7 +26,7 @@ def test_a_lecture_runs_under_nbconvert_and_with_other_seeds(name, tmp_path):
     assert "with 10 other seeds" in pillars("check", SHORT / f"{name}.md", "--seeds", "10")
 
 
-@pytest.mark.book
+@pytest.mark.full(part="publishing")
 def test_the_guides_example_becomes_a_page_a_deck_and_a_copy(tmp_path):
     guide = (ROOT / "docs/lectures.md").read_text()
     example = re.search(r"(?s)````markdown\n(.*?)````\n\n(.*?)\n\n", guide)

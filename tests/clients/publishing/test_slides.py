@@ -26,7 +26,7 @@ CHAPTERS = sorted(NOTEBOOKS.glob("*.ipynb"))
 sys.path.insert(0, str(NOTEBOOKS.parent / "src/python"))
 from pillars_kernel.lectures.browser import BROWSERS
 
-pytestmark = pytest.mark.lectures
+pytestmark = pytest.mark.full(part="publishing")
 
 STEPS = [f"    let step_{number} = {'1 + ' * 16}1;" for number in range(11)]
 ALGORITHM = [line for number in range(5) for line in (f"fn part_{number}() {{", *STEPS, "}", "")]

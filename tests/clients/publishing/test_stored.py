@@ -59,19 +59,23 @@ def assert_same_slides(earlier: Path, script: str) -> None:
         assert now == then, file.name
 
 
-@pytest.mark.older
+@pytest.mark.full(part="release")
 def test_each_deck_has_the_slides_that_it_had(tmp_path):
     assert_same_slides(files_of(EARLIER, tmp_path), LIST_SLIDES)
 
 
 @pytest.mark.parametrize(
-    "commit", [pytest.param(WITH_MARKDOWN, marks=pytest.mark.older), pytest.param(LATEST, marks=pytest.mark.releases)]
+    "commit",
+    [
+        pytest.param(WITH_MARKDOWN, marks=pytest.mark.full(part="release")),
+        pytest.param(LATEST, marks=pytest.mark.full(part="publishing")),
+    ],
 )
 def test_each_markdown_deck_has_the_slides_that_it_had(tmp_path: Path, commit: str) -> None:
     assert_same_slides(files_of(commit, tmp_path), LIST_MARKDOWN_SLIDES)
 
 
-@pytest.mark.older
+@pytest.mark.full(part="release")
 class ChapterOfThatVersion(Reader):
     @classmethod
     def arguments(cls):

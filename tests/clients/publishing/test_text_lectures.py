@@ -13,8 +13,6 @@ import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_raw_cell
 from programs import rendition
 
-pytestmark = pytest.mark.run
-
 EXERCISE = """let mine = 0;
 // BEGIN SOLUTION
 let mine = 21;

@@ -87,12 +87,12 @@ class WithTools:
             self.assertEqual(outputs(out), outputs(chapter))
 
 
-@pytest.mark.other
+@pytest.mark.full(part="publishing")
 class Tools(WithTools, unittest.TestCase):
     chapters = SOME
 
 
-@pytest.mark.thorough
+@pytest.mark.full(part="release")
 class ToolsOnAllChapters(WithTools, unittest.TestCase):
     chapters = CHAPTERS
 
@@ -125,7 +125,7 @@ def printable(chapter):
     return [data for data in outputs if not re.search("(?s)pillars-play-record(?!.*<pillars-live-)", data.get("text/html", ""))]
 
 
-@pytest.mark.lectures
+@pytest.mark.full(part="publishing")
 class Lectures(unittest.TestCase):
     """The commands of docs/lectures.md."""
 
@@ -198,7 +198,7 @@ class Lectures(unittest.TestCase):
                     self.assertIn("breaks the promise", " ".join(article.split()))
 
 
-@pytest.mark.lectures
+@pytest.mark.full(part="publishing")
 class Console(unittest.TestCase):
     """jupyter_console, typed at in a terminal of 100 columns."""
 

@@ -11,8 +11,6 @@ import pytest
 from copies import append, contents, editing, prose, texts, update
 from programs import ROOT, pack, passes, pillars
 
-pytestmark = pytest.mark.run
-
 # Ends the process just before its nth renaming, which is how each file gets into its place.
 KILLER = """
 #include <fcntl.h>

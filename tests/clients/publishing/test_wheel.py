@@ -16,7 +16,7 @@ ROOT = pathlib.Path(__file__).parents[3]
 sys.path.insert(0, str(ROOT / "src/python"))
 from pillars_kernel.papermill import written  # noqa: E402
 
-pytestmark = pytest.mark.other
+pytestmark = [pytest.mark.full(part="publishing"), pytest.mark.alone]
 
 PARAMETERS = """const SEED: u64 = 1917; // of all streams
 const LOAD: f64 = 0.5;

@@ -8,11 +8,9 @@ from pathlib import Path
 import pytest
 from programs import ROOT, passes
 
-pytestmark = pytest.mark.run
-
 DATA = ROOT / "notebooks/data"
 
-# Chapter 5a and tests/models/tools/consistency.rs require the same verdicts from our own two checkers.
+# Chapter 5a and tests/tools/consistency.rs require the same verdicts from our own two checkers.
 VIOLATIONS = [10, 11, 12, 13, 14, 15, 17, 18, 19]
 
 WRITE_1 = "0 invoke write 1; 0 ok write 1"

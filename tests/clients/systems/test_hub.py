@@ -23,7 +23,7 @@ from jupyter_client.manager import start_new_kernel
 from tornado.httpclient import HTTPRequest
 from tornado.websocket import websocket_connect
 
-pytestmark = pytest.mark.hub
+pytestmark = [pytest.mark.full(part="platforms"), pytest.mark.alone]
 
 ROOT = pathlib.Path(__file__).parents[3]
 STUDENTS = {"ada": 61001, "ben": 61002, "cy": 61003}
@@ -137,7 +137,7 @@ class Student:
         return sum(sum(each.cpu_times()[:2]) for each in self.processes())
 
 
-@pytest.mark.skipif("PILLARS_OWN_MOUNTS" not in os.environ, reason="run `.ci/full hub` as root, on Linux, where unshare is allowed")
+@pytest.mark.skipif("PILLARS_OWN_MOUNTS" not in os.environ, reason="run `.ci/full platforms hub` as root, on Linux, where unshare is allowed")
 class Hub(unittest.TestCase):
     def setUp(self):
         self.home = pathlib.Path(tempfile.mkdtemp())

@@ -18,7 +18,7 @@ import tempfile
 import pytest
 from one_kernel import OneKernel
 
-pytestmark = pytest.mark.proxies
+pytestmark = [pytest.mark.full(part="library"), pytest.mark.alone]
 
 WORKERS, RATE, SERVICE, SECONDS = 4, 15, 0.2, 180
 # The objective. In theory, 7 workers give 0.89 s at twice the traffic, 8 give 0.68 s, and 9 give 0.63 s.

@@ -23,7 +23,7 @@ import psutil
 import pytest
 from jupyter_client.kernelspec import get_kernel_spec
 
-pytestmark = pytest.mark.slurm
+pytestmark = [pytest.mark.full(part="library"), pytest.mark.alone]
 
 DOCS = Path(__file__).parents[3] / "docs"
 HOST = socket.gethostname()

@@ -14,7 +14,7 @@ import pytest
 from front_end import NOTEBOOKS
 from nbclient import NotebookClient
 
-pytestmark = pytest.mark.stores
+pytestmark = [pytest.mark.full(part="chapters"), pytest.mark.alone]
 
 GUIDE = NOTEBOOKS.parent / "docs/stores.md"
 LIVE = ("LIVE: bool = false", "LIVE: bool = true")

@@ -15,7 +15,7 @@ import pytest
 from nbformat.sign import NotebookNotary
 from programs import ROOT, passes, pillars
 
-pytestmark = pytest.mark.releases
+pytestmark = pytest.mark.full(part="kernel")
 
 Json = dict[str, Any]
 

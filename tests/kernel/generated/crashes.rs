@@ -3,9 +3,9 @@
 //! Each runs twice, once without the crash. Every variable must then show the same, or be named as lost or possibly different.
 //! The recovery must change no file, and send no request.
 
-use crate::generator::Generator;
+use super::generator::Generator;
+use super::{Notebook, check};
 use crate::seeds::{below, seeds, set_up, set_up_valgrind};
-use crate::{Notebook, check};
 use pillars_engine::kinds::{EXTENSIBLE, LIBRARY_DATA, LIBRARY_INSTANCES};
 use pillars_engine::mir_types::without_paths;
 use std::collections::{BTreeMap, BTreeSet};
@@ -114,7 +114,7 @@ impl World {
 
         let enter =
             format!(":env SERVER={port}\nstd::env::set_current_dir({:?})?;", world.folder.path());
-        let common = format!(":clear\n{}{}", crate::DEFINITIONS, crate::FAULTS);
+        let common = format!(":clear\n{}{}", super::DEFINITIONS, super::FAULTS);
         for code in [&*common, &enter].into_iter().chain(DEFINITIONS.split("\n---\n")) {
             notebook.expect(code, &[""])?;
         }
@@ -227,13 +227,13 @@ fn check_sessions(usual: Range<u64>) {
     check(&seeds, |notebook, at| session(seeds[at], notebook));
 }
 
-#[test]
+#[tier::run]
 fn a_recovery_does_no_harm() {
     let _turn = set_up("");
     check_sessions(0..8);
 }
 
-#[test]
+#[tier::run]
 fn each_type_of_plain_data_has_a_sample() {
     let extensible = EXTENSIBLE.iter().flat_map(|family| family.types);
     let listed = LIBRARY_DATA.iter().chain(LIBRARY_INSTANCES).chain(extensible);
@@ -241,7 +241,7 @@ fn each_type_of_plain_data_has_a_sample() {
     assert_eq!(listed, samples().iter().map(|it| it.of.to_owned()).collect());
 }
 
-#[test]
+#[tier::run]
 fn the_librarys_plain_data_comes_back_without_a_doubt() {
     let _turn = set_up("");
     let (samples, seeds) = (samples(), [0, 1]);
@@ -249,15 +249,13 @@ fn the_librarys_plain_data_comes_back_without_a_doubt() {
     check(&seeds, |notebook, at| library_session(halves[at], seeds[at], notebook));
 }
 
-#[test]
-#[ignore = "other: takes minutes"]
+#[tier::full(kernel)]
 fn more_recoveries_do_no_harm() {
     let _turn = set_up("");
     check_sessions(8..80);
 }
 
-#[test]
-#[ignore = "valgrind: needs valgrind"]
+#[tier::full(kernel)]
 fn a_recovery_touches_no_freed_memory() {
     let _turn = set_up_valgrind();
     check_sessions(0..6);

@@ -1,7 +1,7 @@
 //! Sessions that are valid as the body of one function, with the text that rustc's program prints for them.
 
-use crate::generator::{Generator, Statements};
-use crate::{DEFINITIONS, STATEMENTS};
+use super::generator::{Generator, Statements};
+use super::{DEFINITIONS, STATEMENTS};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -176,8 +176,7 @@ fn a_follower_that_never_catches_up() {
     }
 }
 
-#[test]
-#[ignore = "models: several searches under load"]
+#[tier::full(library)]
 fn a_cold_cache_is_warmed_up_first_and_is_the_cause_after_a_crash() {
     let scenario = behind_a_front(1, 1.0, 3.0).keys(300);
     for seed in 1..=2 {

@@ -97,8 +97,7 @@ fn a_server_without_retries_raises_no_alarm() {
     passes_without_retries(0..2);
 }
 
-#[test]
-#[ignore = "models: sixty searches"]
+#[tier::full(library)]
 fn a_server_without_retries_raises_no_alarm_with_twenty_seeds() {
     passes_without_retries(0..20);
 }
@@ -140,8 +139,7 @@ fn a_storm_is_found_on_a_disk_and_inside_an_actor() {
     }
 }
 
-#[test]
-#[ignore = "models: three searches on a store"]
+#[tier::full(library)]
 fn the_store_of_the_guide_has_an_outage() {
     for seed in 1..=3 {
         let search = store(3).find_outage(&half_load(), seed);
@@ -156,8 +154,7 @@ fn the_store_of_the_guide_has_an_outage() {
     }
 }
 
-#[test]
-#[ignore = "models: three searches on a store"]
+#[tier::full(library)]
 fn a_store_with_a_cure_passes() {
     let cures = [
         half_load().capacity(20),
@@ -199,8 +196,7 @@ fn closed_clients_cause_an_outage_only_if_there_are_enough_of_them() {
     passes(&server().find_outage(&closed(10), 1));
 }
 
-#[test]
-#[ignore = "models: several searches under load"]
+#[tier::full(library)]
 fn a_throughput_that_stays_down_is_an_outage_although_nothing_fails() {
     let users = Scenario::nodes(1).clients(60).think(100.0).reads(1.0).timeout(500.0);
     for slowdown in [5.0, 8.0] {
@@ -209,8 +205,7 @@ fn a_throughput_that_stays_down_is_an_outage_although_nothing_fails() {
     passes(&flustered(1.0).find_outage(&users, 1));
 }
 
-#[test]
-#[ignore = "models: several searches under load"]
+#[tier::full(library)]
 fn a_storm_behind_one_key_of_many_is_an_outage() {
     for keys in [20, 60] {
         // The archive has a load of 0.4, and of 1.6 if each request is sent four times.
@@ -296,8 +291,7 @@ fn the_search_evaluates_no_invariant() {
     assert_eq!(with.bundle().data, without.bundle().data);
 }
 
-#[test]
-#[ignore = "models: simulates a flood of retries"]
+#[tier::full(library)]
 fn retries_without_end_do_not_exhaust_the_simulator() {
     let scenario = one_queue(0.5, 30.0).retries(retries(u32::MAX));
     let finder = server().outage_finder(&scenario).kinds(&["pause"]);

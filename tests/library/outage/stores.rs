@@ -49,8 +49,7 @@ fn passes_at_half_capacity<O: Service>(service: f64, store: impl Fn(usize) -> Sy
 
 macro_rules! at_half_capacity {
     ($($name:ident: $replica:expr,)*) => {$(
-        #[test]
-        #[ignore = "models: two searches under load"]
+        #[tier::full(library)]
         fn $name() {
             passes_at_half_capacity(0.5, |nodes| System::of(nodes, $replica));
         }
@@ -71,8 +70,7 @@ at_half_capacity! {
 }
 
 /// Each read copies the whole set, so its nodes are slower here, which gives them fewer requests.
-#[test]
-#[ignore = "models: two searches under load"]
+#[tier::full(library)]
 fn set() {
     passes_at_half_capacity(10.0, |nodes| System::of(nodes, OrSet::new));
 }

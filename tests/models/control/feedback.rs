@@ -153,8 +153,7 @@ fn a_fluid_by_hand() {
 }
 
 /// The queue is the fluid for many servers: what it costs and how late it is come together.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn the_queue_comes_to_the_fluid_as_it_grows() {
     let mut gaps = vec![];
     for size in [1.0, 40.0] {

@@ -70,8 +70,7 @@ fn regrets_grow_as_the_bounds_say() {
 
 /// The slow replica was the good one until then: who remembers all is late, who forgets is not, and
 /// pays for it while nothing changes.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn a_change_is_noticed_by_who_forgets() {
     let exponential = |means: [f64; 2]| means.map(Distribution::exponential);
     let well = Bandit::within(0.2, &exponential([0.05, 0.1]));

@@ -33,8 +33,7 @@ macro_rules! cases {
     };
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn what_makes_no_sense_is_said() {
     let [a, b] = Node::named(["a", "b"]);
     let n = Node::numbered;

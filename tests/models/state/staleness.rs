@@ -185,8 +185,7 @@ fn laws() -> Vec<([Latency; 4], f64, Wars)> {
     sets.into_iter().map(of).collect()
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn simulation_quadrature_and_definition_agree() {
     const PAIRS: usize = 20_000;
     for (number, (laws, distance, wars)) in laws().into_iter().enumerate() {
@@ -214,8 +213,7 @@ fn simulation_quadrature_and_definition_agree() {
     }
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn intervals_cover_the_quadrature_as_often_as_they_say() {
     let seeds: u64 = std::env::var("SEEDS").map_or(60, |text| text.parse().unwrap());
     for (name, wars) in fits() {
@@ -267,8 +265,7 @@ fn a_long_run_finds_the_times_and_latencies_of_the_quadrature() {
     }
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn more_answers_acknowledgements_and_time_never_make_staler() {
     let times = [0.0, 0.5, 2.0, 10.0, 100.0];
     // The quadrature is right to a thousandth of the staleness.

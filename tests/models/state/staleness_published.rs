@@ -2,7 +2,7 @@
 //! and why. `cargo test --test models --
 //! --nocapture the_table` prints each time beside the exact one and what a scan finds.
 
-use crate::pbs_table::Published;
+use super::pbs_table::Published;
 use crate::precision::Precision as _;
 use pillars_core::sim::{Distribution, Estimate, Trials};
 use pillars_state::staleness::{Configuration, Pbs, Wars};
@@ -15,8 +15,7 @@ fn rates(write: f64, others: f64) -> Wars {
     Wars::writes(Distribution::with_rate(write), Distribution::with_rate(others))
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn the_table_of_the_authors() {
     for row in Published::table() {
         let Published { fit, reads, writes, t, step, .. } = row;
@@ -99,8 +98,7 @@ fn other_numbers_of_the_paper() {
     assert!(near(stale, 5.83e-4, 0.005) && run.consistent(0.0).precise_error(1.0 - stale) < 2.0);
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn a_scan_ends_as_its_law_says() {
     const SCANS: usize = 300;
     let pbs = Pbs::new(3, 1, 1).latencies(rates(0.1, 1.0));

@@ -36,8 +36,7 @@ fn caught<R: Actor>(
     println!("{name}: seed {}: {}", found.seed, found.what);
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn raft() {
     let breaks = [
         "leader completeness",
@@ -73,8 +72,7 @@ fn paxos() {
     caught("Paxos, 3 and 2 of five", five, |node| Paxos::new(node).quorums(3, 2), "agreement");
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn multi_paxos() {
     let hasty = |node| MultiPaxos::new(node).timing(5.0, 20.0);
     for flaw in PaxosFlaw::ALL {
@@ -177,8 +175,7 @@ fn searched<M: Model>(
 /// The lengths again by hand: to be elected takes a step to stand, one to lead, and one for each vote
 /// of another. An entry of an earlier term that is counted is the thesis's figure 3.7 with three
 /// nodes: of four elections the second and the fourth need a step more, to a term that is free.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn every_flaw_of_raft_exhaustively() {
     for (flaw, terms, entries, property, steps) in [
         (RaftFlaw::ShortQuorum, 1, 1, "election safety", 2 + 2),

@@ -1,6 +1,6 @@
 //! Faults that lie: oral messages, PBFT on three and on four nodes, and confirmations.
 
-use crate::availability;
+use super::availability;
 use crate::precision::Precision as _;
 use crate::said::each_says;
 use crate::seeds::system_for;

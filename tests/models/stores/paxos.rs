@@ -1,7 +1,7 @@
 //! Paxos: one decision and a log of them, healthy and under faults by chance; what is broken is
 //! caught on the seeds on which what is right holds.
 
-use crate::availability;
+use super::availability;
 use crate::precision::Precision as _;
 use crate::said::each_says;
 use crate::seeds::system_for;
@@ -167,8 +167,7 @@ fn what_is_broken_in_a_log_is_caught() {
 }
 
 /// All come to the same log in the end, and to all that was acknowledged.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn a_log_catches_up() {
     for seed in 0..40 {
         let survey = five_logs(seed).settling(2_000.0).survey(MultiPaxos::new, 2);

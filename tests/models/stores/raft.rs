@@ -1,7 +1,7 @@
 //! Raft on the simulated cluster: safe and linearizable whatever the network, the clocks and
 //! crashes do; wrong, and found to be, when something is left out.
 
-use crate::availability;
+use super::availability;
 use crate::said::each_says;
 use crate::seeds::{first_failure, wrong};
 use pillars_core::sim::Distribution;
@@ -194,8 +194,7 @@ fn clients_see_the_mistakes() {
 }
 
 /// A counterexample is short, is the same the second time, and can be replayed.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn counterexamples_shrink() {
     let broken = System::of(5, |node| Raft::new(node).reading_unchecked());
     let [first, second] = [(); 2].map(|()| broken.fuzz(1).counterexample().unwrap());

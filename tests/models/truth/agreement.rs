@@ -179,8 +179,7 @@ fn ben_or_is_safe_and_ends() {
     }
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn what_makes_no_sense_is_told_in_a_sentence() {
     type Case = (Box<dyn Fn()>, &'static str);
     let cases: Vec<Case> = vec![

@@ -47,8 +47,7 @@ fn a_hundred_servers_are_near_the_limit() {
 }
 
 /// Ten servers at a load of 0.95: values that were computed for this project apart.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn ten_servers_at_95_per_cent() {
     let trials = Trials::new(20, 400_000).warmup(100_000).seed(7);
     let cases = [
@@ -78,8 +77,7 @@ fn ten_servers_at_95_per_cent() {
     assert!(least.time_in_system.precise_error(truth) < 2.0, "{}", least.time_in_system);
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn policies_are_in_the_order_that_is_expected() {
     let trials = Trials::new(10, 200_000).seed(3);
     let service = Distribution::fitted(1.0, 4.0);
@@ -110,8 +108,7 @@ fn policies_are_in_the_order_that_is_expected() {
 
 /// Old news sends everybody to the server that was shortest: worse than random (Mitzenmacher,
 /// 2000), while two choices still help.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn stale_news_makes_a_herd() {
     let trials = Trials::new(10, 100_000).seed(11);
     let of =
@@ -160,8 +157,7 @@ fn a_readers_own_policy_is_like_one_that_is_built_in() {
 
 /// Who is told the work left only now and then does no better than who is told the lengths so:
 /// all go where there was least. Told at every moment, it is the best.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn work_left_is_old_news_too() {
     let trials = Trials::new(10, 50_000).seed(11);
     let of =
@@ -191,8 +187,7 @@ fn of_several_that_are_as_good_any_is_chosen() {
 
 /// The price of a bound, by the ring alone: shares add up, and the tighter the bound, the more
 /// requests go to another server than that of their key, and the more even are the shares.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn a_bound_sends_requests_away_from_their_own_server() {
     let run = |bound| {
         let ring = LoadBalancingPolicy::Ring { keys: 10_000, points: 100, bound };

@@ -286,8 +286,7 @@ fn bad_transitions_are_refused_with_their_states() {
     ]);
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn an_endless_chain_whose_states_grow_is_refused_in_a_short_sentence() {
     let endless = || {
         MarkovChain::continuous(Vec::<u32>::new(), |queue| vec![([&queue[..], &[1]].concat(), 1.0)])

@@ -176,8 +176,7 @@ fn numbers(name: &str, default: &str) -> Vec<f64> {
     text.split(',').map(|number| number.parse().unwrap()).collect()
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn intervals_cover_theory_as_often_as_they_say() {
     let seeds = numbers("SEEDS", "20")[0] as u64;
     let first = numbers("FIRST", "1917")[0] as u64;

@@ -18,8 +18,7 @@ fn log(system: u64, between: &Distribution, service: &Distribution) -> (Vec<f64>
 }
 
 /// Of 200 systems without anything unusual at most 5 % are suspected, and the intervals cover the truth as often as they say.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn intervals_are_honest_and_a_usual_log_is_not_suspected() {
     for (letters, between, service) in [
         ("M/M/2", Distribution::exponential(0.1), Distribution::exponential(0.15)),
@@ -49,8 +48,7 @@ fn intervals_are_honest_and_a_usual_log_is_not_suspected() {
 }
 
 /// Of 200 systems each that break an assumption at least 90 % are told of, by the right name.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn a_log_that_no_queue_explains_says_why() {
     let usual =
         |system| log(system, &Distribution::exponential(0.1), &Distribution::exponential(0.05));
@@ -170,8 +168,7 @@ fn a_replay_has_the_requests_of_the_log() {
 }
 
 /// Of 200 load tests whose response times err by 3 % the intervals cover the rate of a server, where the servers are recognised.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn a_load_test_gives_the_queue_that_it_came_from() {
     let (mut right, mut covered, mut near) = (0, 0, 0);
     for system in 0..SYSTEMS {

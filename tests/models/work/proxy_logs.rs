@@ -218,8 +218,7 @@ fn a_wrong_number_of_servers_is_corrected_and_not_blamed_on_sharing() {
     }
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn requests_that_bypass_the_pool_change_neither_its_size_nor_its_rate() {
     let kinds = [
         (0.005, "/health", 0.0),
@@ -336,8 +335,7 @@ fn a_quick_kind_that_waits_its_turn_stays_in() {
 }
 
 /// The slow kind alone seems to queue for fewer servers, which the quick kind then seems to overtake.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn a_quick_kind_that_shares_a_large_pool_with_a_slow_one_stays_in() {
     for seed in 0..100 {
         let (servers, load) = [(8, 0.7), (16, 0.85)][seed as usize % 2];
@@ -357,8 +355,7 @@ fn requests_that_reach_the_pool_in_the_same_millisecond_add_no_server() {
     }));
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn health_checks_do_not_misplace_the_time_outside_the_pool() {
     let outside = Distribution::exponential(0.03);
     mostly((0..12).flat_map(|seed| {
@@ -388,8 +385,7 @@ fn nothing_is_left_out_of_a_clean_log() {
 }
 
 /// nginx rounds the end and the duration of a request, so their difference can swap two arrivals.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn swapped_arrivals_are_not_taken_for_health_checks() {
     for seed in 0..80 {
         let rows = pool(2 + 2 * (seed as usize % 2), 0.8, &shapes()[0], 1500, seed).0;
@@ -525,8 +521,7 @@ fn time_outside_the_pool_is_part_of_every_prediction() {
     }
 }
 
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn all_causes_together_leave_the_plan_as_it_is() {
     mostly((12..20).map(|seed| {
         let runs = usual(seed).and(usual(seed + 100).with(|row| row.arrival += 300.0));

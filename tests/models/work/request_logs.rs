@@ -128,8 +128,7 @@ macro_rules! assert_finds {
 }
 
 /// Every verdict but `Validated` counts as a mark.
-#[test]
-#[ignore = "takes seconds"]
+#[tier::full(library)]
 fn at_most_one_in_ten_logs_that_follow_the_model_is_marked() {
     let variable = Distribution::lognormal(1.0, 1.5);
     let systems = [

@@ -1,7 +1,7 @@
 //! Plays whole histories of a course and of a student's copy, through the files.
 //!
 //! Every word that either side writes is new, so we know where each text came from, whatever has become of the ids.
-//! `HISTORIES=5000 cargo test --bin pillars histories -- --nocapture` plays more, and counts the notebooks left unmerged.
+//! `HISTORIES=5000 cargo test --bin pillars histories -- --include-ignored --nocapture` plays more, and counts the notebooks left unmerged.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -162,7 +162,7 @@ impl History<'_> {
     }
 }
 
-#[test]
+#[tier::run]
 fn no_text_is_lost_no_answer_leaves_its_task_and_no_correction_is_missed() {
     let events = play(200, false);
     let rare =
@@ -170,9 +170,14 @@ fn no_text_is_lost_no_answer_leaves_its_task_and_no_correction_is_missed() {
     assert!(rare.iter().all(|it| events.contains(it)), "{events:?}");
 }
 
-#[test]
+#[tier::run]
 fn the_same_holds_for_lectures_in_markdown() {
-    assert!(play(200, true).contains(&Event::Conflict));
+    assert!(play(60, true).contains(&Event::Conflict));
+}
+
+#[tier::full(publishing)]
+fn the_same_holds_for_many_more_lectures_in_markdown() {
+    play(1000, true);
 }
 
 /// Returns the events that the reports have named.

@@ -179,8 +179,7 @@ fn as_released(mut version: Version) -> Version {
 }
 
 /// This is how `shipped.txt` was begun, and how to make it anew if the fingerprints ever change.
-#[test]
-#[ignore = "other: reads every version of every chapter from git"]
+#[tier::full(publishing)]
 fn the_history_has_every_release() {
     let lines = |words: &[&str]| -> Vec<String> {
         String::from_utf8(git(words)).unwrap().lines().map(str::to_owned).collect()

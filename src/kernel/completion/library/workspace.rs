@@ -17,24 +17,31 @@ pub struct Crate {
 
 /// The library's crates in the workspace at `root`.
 pub fn crates(root: &Path) -> Vec<Crate> {
-    let mut crates = vec![];
-    FOLDERS.iter().for_each(|folder| add(&root.join(folder), &mut crates));
+    let (workspace, mut crates) = (manifest_in(root), vec![]);
+    let folder_of = |dependency: &str| {
+        let declared = workspace.get("workspace")?.get("dependencies")?.get(dependency)?;
+        Some(root.join(declared.get("path")?.as_str()?))
+    };
+    FOLDERS.iter().for_each(|folder| add(&root.join(folder), &folder_of, &mut crates));
     crates
 }
 
-fn add(folder: &Path, crates: &mut Vec<Crate>) {
+fn manifest_in(folder: &Path) -> toml::Table {
+    fs::read_to_string(folder.join("Cargo.toml")).unwrap_or_default().parse().unwrap_or_default()
+}
+
+fn add(folder: &Path, folder_of: &dyn Fn(&str) -> Option<PathBuf>, crates: &mut Vec<Crate>) {
     let Ok(folder) = folder.canonicalize() else { return };
     if crates.iter().any(|known| known.folder == folder) {
         return;
     }
-    let manifest = fs::read_to_string(folder.join("Cargo.toml")).unwrap_or_default();
-    let manifest: toml::Table = manifest.parse().unwrap_or_default();
+    let manifest = manifest_in(&folder);
     let name = |table: &str| manifest.get(table)?.get("name")?.as_str();
     let Some(name) = name("lib").or_else(|| name("package")) else { return };
     crates.push(Crate { name: name.replace('-', "_"), folder: folder.clone() });
     let dependencies = manifest.get("dependencies").and_then(toml::Value::as_table);
-    for path in dependencies.into_iter().flatten().filter_map(|(_, it)| it.get("path")?.as_str()) {
-        add(&folder.join(path), crates);
+    for folder in dependencies.into_iter().flatten().filter_map(|(name, _)| folder_of(name)) {
+        add(&folder, folder_of, crates);
     }
 }
 

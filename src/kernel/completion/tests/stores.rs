@@ -3,8 +3,9 @@
 use super::*;
 use crate::imports;
 
-const FILES: [(&str, &str); 7] = [
-    ("Cargo.toml", "[lib]\nname = \"pillars\"\n[dependencies]\nstores = { path = \"../stores\" }"),
+const FILES: [(&str, &str); 8] = [
+    ("Cargo.toml", "[lib]\nname = \"pillars\"\n[dependencies]\nstores.workspace = true"),
+    ("../../../Cargo.toml", "workspace.dependencies.stores.path = \"src/library/stores\""),
     (
         "lib.rs",
         "pub use pillars_stores as stores;

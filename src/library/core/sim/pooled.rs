@@ -77,7 +77,7 @@ impl Observations for Weighted {
 }
 
 /// The largest standard error of the share in the tail, relative to that share. Beyond it, a few runs
-/// carry the tail. The calibration in tests/models/calibration.md rests on it.
+/// carry the tail. The calibration in tests/library/calibration.md rests on it.
 const UNEVEN: f64 = 0.3;
 
 /// Estimates the `p`-quantile, and raises a warning if too few observations lie beyond it.

@@ -1,5 +1,5 @@
 //! Whether runs can stand for the steady state of their system. The calibration in
-//! tests/models/calibration.md rests on the limits in this file.
+//! tests/library/calibration.md rests on the limits in this file.
 
 use super::Distribution;
 use crate::doubt::{Cause, Doubt};

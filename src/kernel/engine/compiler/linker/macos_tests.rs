@@ -22,7 +22,7 @@ const WITH_THREAD_LOCALS: [&str; 3] = [
 
 fn tool(name: &str) -> PathBuf {
     let folder =
-        std::env::var_os("PILLARS_MACOS_RUST").expect("`.ci/full macos` sets this variable");
+        std::env::var_os("PILLARS_MACOS_RUST").expect("`.ci/full platforms` sets this variable");
     Path::new(&folder).join(name)
 }
 
@@ -107,8 +107,7 @@ fn assert_loadable(libraries: &[PathBuf], compiler: &Compiler) {
     }
 }
 
-#[test]
-#[ignore = "macos: compiles the library for macOS"]
+#[tier::full(platforms)]
 fn the_runner_finds_its_libraries_in_their_final_folder() {
     let compiler = compiler();
     let (folder, runner) = (compiler.library().dir(), compiler.library().runner());
@@ -127,8 +126,7 @@ fn the_runner_finds_its_libraries_in_their_final_folder() {
     }
 }
 
-#[test]
-#[ignore = "macos: compiles the library for macOS"]
+#[tier::full(platforms)]
 fn a_cell_with_a_thread_local_links_only_if_its_library_is_named() {
     let (sound, mut bare) = (compiler(), compiler());
     bare.linker.libraries.clear();
@@ -145,8 +143,7 @@ fn a_cell_with_a_thread_local_links_only_if_its_library_is_named() {
     }
 }
 
-#[test]
-#[ignore = "macos: compiles the library for macOS"]
+#[tier::full(platforms)]
 fn the_cells_for_other_platforms_and_a_chapter_link() {
     let compiler = compiler();
     let text = |path: &str| std::fs::read_to_string(checkout().join(path)).unwrap();

@@ -47,7 +47,7 @@ use std::ops::Range;
 ///
 /// The model is tested against the following known results. In each row, both the fuzzer and the model
 /// checker pass the first protocol and find a counterexample to the second. In a clone of the repository,
-/// `cargo test --test models theorems::` runs these tests.
+/// `cargo test -p pillars-course theorems::` runs these tests.
 ///
 /// | result | passes | fails |
 /// |---|---|---|

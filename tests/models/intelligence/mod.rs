@@ -1,0 +1,8 @@
+//! Intelligence: detection, learning and chaos.
+
+mod bandits;
+mod chaos;
+mod concurrency;
+mod detection;
+mod healing;
+mod streaming;
