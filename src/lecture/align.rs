@@ -302,26 +302,26 @@ impl<'a> Aligner<'a> {
     /// Joins the prose above code by the paragraph with which it ends. That is where a task stands, and it may have passed to
     /// another cell: a new exercise in a text cuts the prose around it in two.
     fn by_last_paragraphs(&mut self) {
-        let above_code = |side: &Side<'a>, is_free: &dyn Fn(usize) -> bool| {
+        let [old, new] = [&self.old, &self.new].map(|side| {
             let pairs = side.cells.array_windows().enumerate();
-            let prose = pairs.filter(|(at, [cell, next])| {
-                cell.kind == Kind::Markdown && next.kind.is_code() && is_free(*at)
-            });
+            let prose = pairs
+                .filter(|(_, [cell, next])| cell.kind == Kind::Markdown && next.kind.is_code());
             Vec::from_iter(prose.map(|(at, [cell, _])| (at, paragraphs(cell.text))))
-        };
-        let old = above_code(&self.old, &|at| self.found.successors[at].is_none());
-        let new = above_code(&self.new, &|at| {
-            self.found.predecessors[at].is_none() && self.may_have_other_id(at)
         });
-        if old.len() * new.len() > LARGEST_GAP {
+        let unmatched =
+            Vec::from_iter(old.iter().filter(|(at, _)| self.found.successors[*at].is_none()));
+        if unmatched.len() * old.len().max(new.len()) > LARGEST_GAP {
             return;
         }
 
         let mut pairs = vec![];
-        for (before, old_paragraphs) in &old {
-            let Some(task) = old_paragraphs.last().filter(|words| words.len() > 3) else {
+        for (before, old_paragraphs) in unmatched {
+            // A sentence with which several tasks end says nothing about any of them.
+            let is_own = |last| old.iter().filter(|(_, it)| it.last() == Some(last)).count() == 1;
+            let Some(task) = old_paragraphs.last().filter(|it| it.len() > 3 && is_own(*it)) else {
                 continue;
             };
+
             // A hint may have been added below the task, so any paragraph counts.
             let mut found = Vec::from_iter(new.iter().flat_map(|(at, paragraphs)| {
                 let is_divided = old_paragraphs.len().max(paragraphs.len()) > 1;
@@ -331,6 +331,7 @@ impl<'a> Aligner<'a> {
             found.sort_by(|a, b| b.0.total_cmp(&a.0));
             if let Some(&(similarity, distance, at, true)) = found.first()
                 && similarity >= SIMILAR_ANYWHERE
+                && self.may_have_other_id(at)
                 && found.get(1).is_none_or(|second| second.0 < similarity)
             {
                 pairs.push((similarity, distance, (*before, at)));

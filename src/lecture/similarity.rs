@@ -43,17 +43,35 @@ pub fn dice(one: &Words, other: &Words) -> f64 {
     2.0 * one.intersection(other).count() as f64 / (one.len() + other.len()).max(1) as f64
 }
 
-/// The words of each paragraph.
+/// The words of each paragraph, up to the first fold, in which a task has its hint.
 pub fn paragraphs(text: &str) -> Vec<Words> {
-    text.split("\n\n").map(words).filter(|words| !words.is_empty()).collect()
+    let open = text.split("<details").next().unwrap_or_default();
+    open.split("\n\n").map(words).filter(|words| !words.is_empty()).collect()
 }
 
-/// Whether `new` has a paragraph that is similar to the last one of `old`, unless both are single paragraphs. A task is
-/// often the end of a longer cell, and how similar that cell stays as a whole says nothing about the task.
-pub fn keeps_last_paragraph(old: &str, new: &str) -> Option<bool> {
-    let (old, new) = (paragraphs(old), paragraphs(new));
-    let last = old.last().filter(|_| old.len().max(new.len()) > 1)?;
-    Some(new.iter().any(|paragraph| dice(last, paragraph) >= 0.5))
+/// What has become of the last paragraph of a cell. A task is often the end of a longer cell, and how similar that cell
+/// stays as a whole says little about the task.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LastParagraph {
+    Replaced,
+    /// It is all that one of the two versions has.
+    CutOff,
+    /// It is still there, or neither version has a second paragraph.
+    Other,
+}
+
+impl LastParagraph {
+    pub fn between(old: &str, new: &str) -> Self {
+        let (old, new) = (paragraphs(old), paragraphs(new));
+        let Some(last) = old.last().filter(|_| old.len().max(new.len()) > 1) else {
+            return Self::Other;
+        };
+        match new.iter().any(|paragraph| dice(last, paragraph) >= 0.5) {
+            false => Self::Replaced,
+            true if old.len().min(new.len()) == 1 => Self::CutOff,
+            true => Self::Other,
+        }
+    }
 }
 
 /// A sample of a whole file's pairs of words: those with the smallest hashes. Two lectures of a course have many words in

@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use pillars_lecture::align::is_made_up;
 use pillars_lecture::document::has_tag;
-use pillars_lecture::similarity::{dice, is_telling, keeps_last_paragraph, long_words};
+use pillars_lecture::similarity::{LastParagraph, dice, is_telling, long_words};
 use serde_json::{Value, json};
 
 use super::cell::{self, EARLIER, free_id, has_state, id, source, text_hash};
@@ -194,8 +194,13 @@ impl<'a> Tasks<'a> {
         };
         old.texts.contains(&new.texts[0])
             || title(text) == title(new.text()) && !self.repeated.contains(title(text))
-            || keeps_last_paragraph(text, new.text())
-                .unwrap_or_else(|| dice(&long_words(text), &long_words(new.text())) >= SAME_TASK)
+            || match LastParagraph::between(text, new.text()) {
+                LastParagraph::Replaced => false,
+                LastParagraph::CutOff => true,
+                LastParagraph::Other => {
+                    dice(&long_words(text), &long_words(new.text())) >= SAME_TASK
+                }
+            }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use pillars_lecture::align::{Alignment, Evidence, align, has_generated_id, prose_above};
-use pillars_lecture::similarity::{is_telling, keeps_last_paragraph};
+use pillars_lecture::similarity::{LastParagraph, is_telling};
 use serde_json::{Value, json};
 
 use super::cell::{free_id, id, source};
@@ -146,8 +146,8 @@ impl<'a> Certainty<'a> {
         let task = successors[task].map(|(new, evidence)| {
             let is_replaced = evidence == Evidence::Text
                 && print.kind.is_code()
-                && keeps_last_paragraph(self.base[task].text(), self.offered[new].text())
-                    == Some(false);
+                && LastParagraph::between(self.base[task].text(), self.offered[new].text())
+                    == LastParagraph::Replaced;
             (new, if is_replaced { Evidence::Place } else { evidence })
         });
         match successors[old] {

@@ -389,3 +389,20 @@ fn the_label_of_a_task_is_no_title() {
     );
     assert_eq!(findings, [(Event::SetAside, "1".into())]);
 }
+
+#[test]
+fn tasks_are_not_known_by_a_fold_or_by_a_sentence_that_they_share() {
+    let fold = "<details><summary>Hint</summary>\n\nUse a sum.\n\n</details>";
+    for ending in [fold, "Type it in and run it."] {
+        let lecture = |second: &str, text: &str| {
+            let [first, second] = [OPENING, second].map(|task| format!("{task}\n\n{ending}"));
+            [prose("0", &first), answer("1", "// here"), prose("2", &second), answer("3", text)]
+        };
+        let (_, findings) = merge(
+            &lecture(MEAN_WAIT, "// here"),
+            &lecture(MEAN_WAIT, "let wait = 1.0;"),
+            &lecture(LONGEST_LINE, "// here"),
+        );
+        assert_eq!(findings, [(Event::SetAside, "3".into())], "{ending}");
+    }
+}
