@@ -1,6 +1,7 @@
 """A test without a marker runs for every change. One with `pytest.mark.full(part=…)` runs in that part of .ci/full."""
 
 import os
+import sys
 
 import prepare
 import pytest
@@ -20,6 +21,10 @@ SETTINGS = {
 def pytest_sessionstart(session):
     for name, value in SETTINGS.items():
         os.environ.setdefault(name, str(value))
+    # Python's images set this. Each of the many programs that the tests start would then compile its modules anew.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+    sys.dont_write_bytecode = False
+
     # The workers of xdist inherit the variable.
     if PREPARED not in os.environ and not session.config.option.collectonly:
         prepare.build_and_install_kernel()

@@ -35,6 +35,7 @@ pub fn jupyter(program: &str) -> Command {
     let mut command = Command::new(programs.join(program));
     command.env("PILLARS_HOME", home()).env("JUPYTER_DATA_DIR", installed());
     command.env("PILLARS_QUICK", QUICK).env(PREPARED, "1");
+    command.env_remove("PYTHONDONTWRITEBYTECODE");
     // A session finds no cells of others.
     command.env("PILLARS_HISTORY", "0");
     command

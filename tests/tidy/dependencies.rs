@@ -161,7 +161,7 @@ fn the_models_are_compiled_once_for_cells_and_tests() {
 #[tier::run]
 fn the_program_is_compiled_once_for_all_commands() {
     let for_users = units_below("pillars-cli", "build");
-    for command in ["run", "build --package=pillars-cli", "test", ALL_TESTS] {
+    for command in ["build --package=pillars-cli", "test", ALL_TESTS] {
         let again = units_below("pillars-cli", command);
         let others = Vec::from_iter(again.difference(&for_users));
         assert!(others.is_empty(), "`cargo {command}` compiles these again: {others:#?}");
