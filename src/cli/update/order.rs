@@ -6,7 +6,7 @@ use std::ops::Range;
 use similar::{Algorithm, DiffOp, capture_diff_slices};
 
 use super::cell::id;
-use super::fingerprint::Fingerprint;
+use super::fingerprint::{Fingerprint, Kind, by_id};
 use super::sections::Sections;
 use super::sides::Sides;
 
@@ -17,6 +17,8 @@ pub struct Order<'a> {
     theirs: Vec<&'a str>,
     in_base: Ids<'a>,
     in_ours: Ids<'a>,
+    /// For an answer, the user's own prose directly above it.
+    introductions: BTreeMap<&'a str, Vec<&'a str>>,
     pub moved_by_us: Ids<'a>,
     pub moved_by_them: Ids<'a>,
     /// The sections of the newer version.
@@ -36,6 +38,26 @@ fn moved<'a>(before: &[Fingerprint], now: &[&'a str]) -> Ids<'a> {
     changes.flat_map(|change| now[change.new_range()].iter().copied()).collect()
 }
 
+/// Prose that the user has put directly above her answer may be its task, if she has split a cell. So nothing new may come
+/// between the two.
+fn introductions<'a>(sides: &'a Sides<'a>) -> BTreeMap<&'a str, Vec<&'a str>> {
+    let (old, new) = (by_id(&sides.base), by_id(&sides.offered));
+    let (mut found, mut prose) = (BTreeMap::new(), vec![]);
+    for cell in &sides.ours {
+        let (print, is_offered) = (old.get(id(cell)), new.contains_key(id(cell)));
+        if print.is_none() && !is_offered && Kind::of(cell) == Kind::Markdown {
+            prose.push(id(cell));
+            continue;
+        }
+
+        let above = std::mem::take(&mut prose);
+        if is_offered && print.is_some_and(|it| it.kind.is_code() && !it.has_text_of(cell)) {
+            found.insert(id(cell), above);
+        }
+    }
+    found
+}
+
 impl<'a> Order<'a> {
     pub fn new(sides: &'a Sides<'a>, sections: &'a Sections<'a>) -> Self {
         let (ours, theirs) = (
@@ -48,6 +70,7 @@ impl<'a> Order<'a> {
             present_before.push(present_before[at] + usize::from(in_ours.contains(id)));
         }
         Self {
+            introductions: introductions(sides),
             moved_by_us: moved(&sides.base, &ours),
             moved_by_them: moved(&sides.base, &theirs),
             in_base: sides.base.iter().map(|print| &*print.id).collect(),
@@ -83,7 +106,8 @@ impl<'a> Order<'a> {
         let (mut followers, mut moved) =
             (BTreeMap::<_, Vec<&str>>::new(), BTreeMap::<_, Vec<&str>>::new());
         let (mut previous, mut unmoved, mut next_in_ours) = (None, None, BTreeMap::new());
-        for &id in &self.ours {
+        let introducing = Ids::from_iter(self.introductions.values().flatten().copied());
+        for &id in self.ours.iter().filter(|id| !introducing.contains(*id)) {
             if !in_theirs.contains(id) {
                 followers.entry(previous).or_default().push(id);
                 continue;
@@ -119,6 +143,7 @@ impl<'a> Order<'a> {
             for id in
                 [anchor].into_iter().chain(moved.remove(&anchor).into_iter().flatten().map(Some))
             {
+                order.extend(id.and_then(|id| self.introductions.get(id)).into_iter().flatten());
                 order.extend(id.into_iter().chain(followers.remove(&id).unwrap_or_default()));
             }
         }

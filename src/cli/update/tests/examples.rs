@@ -406,3 +406,16 @@ fn tasks_are_not_known_by_a_fold_or_by_a_sentence_that_they_share() {
         assert_eq!(findings, [(Event::SetAside, "3".into())], "{ending}");
     }
 }
+
+#[test]
+fn no_new_exercise_comes_between_an_answer_and_the_prose_that_was_put_above_it() {
+    let (task, starter) = (prose("task", MEAN_WAIT), code("answer", "// here", ""));
+    let (start, new) =
+        (prose("start", OPENING), [prose("new", LONGEST_LINE), code("to-do", "", "")]);
+    let (merged, _) = merge(
+        &[start.clone(), task.clone(), starter.clone()],
+        &[start.clone(), prose("mine", "The wait:"), code("answer", "let wait = 1.0;", "")],
+        &[start, new[0].clone(), new[1].clone(), task, starter],
+    );
+    assert_eq!(ids(&merged), "start new to-do mine answer");
+}

@@ -1,7 +1,7 @@
 //! Plays whole histories of a course and of a student's copy, through the files.
 //!
 //! Every word that either side writes is new, so we know where each text came from, whatever has become of the ids.
-//! `HISTORIES=5000 cargo test --bin pillars histories -- --include-ignored --nocapture` plays more, and counts the notebooks left unmerged.
+//! `HISTORIES=0..5000 cargo test --bin pillars histories -- --include-ignored --nocapture` plays more, and counts the notebooks left unmerged.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -182,9 +182,12 @@ fn the_same_holds_for_many_more_lectures_in_markdown() {
 
 /// Returns the events that the reports have named.
 fn play(histories: u64, writes_markdown: bool) -> BTreeSet<Event> {
-    let histories = std::env::var("HISTORIES").map_or(histories, |count| count.parse().unwrap());
+    let seeds = std::env::var("HISTORIES").map_or(0..histories, |range| {
+        let (start, end) = range.split_once("..").expect("HISTORIES is a range, such as 0..5000");
+        start.parse().unwrap()..end.parse().unwrap()
+    });
     let mut counts = Counts::default();
-    for seed in 0..histories {
+    for seed in seeds {
         let (place, mut random) = (tempfile::tempdir().unwrap(), Random::new(seed));
         let mut history = History {
             folder: Folder::new(place.path()),
