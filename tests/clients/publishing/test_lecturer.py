@@ -57,7 +57,7 @@ def test_without_a_network_there_is_help_and_otherwise_one_sentence(ada, tmp_pat
     offline = {"PILLARS_HOME": str(tmp_path), "PIP_NO_INDEX": "1", "UV_OFFLINE": "1", "UV_NO_CACHE": "1"}
     for command in ("book", "homework", "slides", "handout"):
         assert f"usage: pillars {command}" in ada.runs(command, "--help", **offline).lower()
-    said = ada.runs("slides", ".", status=1, **offline)
+    said = ada.runs("slides", ROOT / "notebooks/00-pillars.ipynb", "--output-dir", tmp_path, status=1, **offline)
     log = re.fullmatch(r"pillars: .*check the network connection.*details are in (.*)\)", said.splitlines()[-1])
     assert log and "ERROR" in Path(log[1]).read_text(), said
 
