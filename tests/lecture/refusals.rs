@@ -84,6 +84,7 @@ fn a_notebook_is_refused_only_for_what_is_meant_to_hide_something() {
         prose("a", "::: {.content-hidden}\nThe exam.\n:::"),
         code("a", "// begin solution\n42\n// end solution", ""),
         code("a", "// SOLUTION\n42", ""),
+        code("a", "// BEGIN SOLUTON\n42\n// END SOLUTON", ""),
         with(code("a", "42", ""), json!({"tags": ["hidden"]})),
         with(code("a", "42", ""), json!({"tag": ["private"]})),
     ] {
