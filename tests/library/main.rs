@@ -21,6 +21,7 @@ mod measures;
 mod outage;
 mod processes;
 mod quoted;
+mod silent_numbers;
 mod textbook;
 mod throughput;
 mod zero_values;

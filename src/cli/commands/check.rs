@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use anyhow::{Result, anyhow, bail, ensure};
 use clap::Args;
-use pillars_lecture::document::{Document, cell_name};
+use pillars_lecture::document::{Document, cell_name, has_tag};
 use pillars_lecture::text::{self, is_text};
 use pillars_lecture::{Lecture, notation, pair};
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
@@ -189,7 +189,11 @@ impl Judging {
             (Outcome::Fine, false, _) => told!("{name}: unchanged"),
             (Outcome::Fine, _, true) => told!("{name}: unchanged, ran in {}", seconds(took)),
             (Outcome::Fine, ..) => told!(
-                "{name}: all cells ran and their claims hold, in {}; the text has no outputs to compare until `pillars accept` saves them",
+                "{name}: {}, in {}; the text has no outputs to compare until `pillars accept` saves them",
+                match now.cells().iter().any(|cell| has_tag(cell, "raises-exception")) {
+                    true => "all cells ran and their claims hold, except in those that may fail",
+                    false => "all cells ran and their claims hold",
+                },
                 seconds(took)
             ),
             _ => {}

@@ -44,6 +44,7 @@ use crate::compiler::{Failure, Needed};
 use crate::lines::Lines;
 use crate::parse::{Item, Kind, Piece};
 use crate::polars::{self, Attached};
+use crate::sharing::Sharer;
 use crates::{Crate, Text, crates};
 use definition::Definition;
 pub use needs::Needs;
@@ -152,6 +153,13 @@ impl Definitions {
     pub fn items(&self) -> impl Iterator<Item = (CellNumber, &Item)> {
         let all = self.list.iter().chain(self.pinned.iter().map(|each| &each.function));
         all.chain(&self.waiting).map(|each| (each.cell, &each.item))
+    }
+
+    /// What the definitions tell about shared state, also the older ones that some function keeps using.
+    pub fn sharers(&self) -> Vec<&Sharer> {
+        let pinned = self.pinned.iter().flat_map(|it| it.with.iter().chain([&it.function]));
+        let all = self.list.iter().chain(pinned);
+        all.map(|it| it.sharer.get_or_init(|| Sharer::of(&it.item))).collect()
     }
 
     /// All current imports and definitions, as the text of one file.

@@ -3,6 +3,7 @@
 mod base;
 mod checking;
 pub mod commands;
+mod distrust;
 mod evcxr_settings;
 mod faults;
 mod lifetimes;
@@ -103,6 +104,8 @@ pub struct Rust {
     thread: Option<PathBuf>,
     /// The messages of the running cell's claims that have failed, if it goes on after them.
     failed_claims: Option<Vec<String>>,
+    /// The warning that the running cell uses something stale.
+    stale: Option<String>,
 }
 
 struct Started {
@@ -155,6 +158,7 @@ impl Rust {
             latest_error: None,
             thread: None,
             failed_claims: None,
+            stale: None,
         }
     }
 
@@ -451,6 +455,7 @@ impl Rust {
 
     /// Shows the line about the stale values that the cell uses. Unlike a notice, it stays with the outputs that it is about.
     fn warn(&mut self, io: &dyn CellIo) {
+        self.stale = self.session.notebook.warning.as_ref().map(|it| it.plain());
         match self.session.notebook.warning.take() {
             Some(warning) if self.session.notebook.has_outline() => {
                 io.display(warning.media(), None)

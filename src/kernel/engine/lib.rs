@@ -36,6 +36,7 @@ mod recovery;
 mod scratch;
 mod session;
 mod settle;
+pub mod sharing;
 pub mod statements;
 mod step;
 mod syntax;

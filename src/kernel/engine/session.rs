@@ -42,6 +42,8 @@ pub struct SessionState {
     pub level: u8,
     /// What earlier cells have set for later ones.
     pub settings: crate::parse::Settings,
+    /// The sentences of the warnings whose results may have got into a file or another program.
+    pub written_warnings: BTreeSet<String>,
     /// The cells that have ids.
     pub notebook: Notebook,
 }

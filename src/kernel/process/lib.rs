@@ -81,7 +81,7 @@ pub struct Death {
 /// How the run of a cell ended.
 pub enum Ran {
     /// The cell ended and reported its outcome.
-    Ended(Outcome),
+    Ended(Box<Outcome>),
     /// The process died.
     Died(Death),
 }
@@ -255,7 +255,7 @@ impl Child {
             self.surroundings = changed;
         }
         match (died, end) {
-            (None, Some(end)) => Ran::Ended(end),
+            (None, Some(end)) => Ran::Ended(Box::new(end)),
             (died, _) => Ran::Died(Death {
                 status: died.flatten(),
                 exhausted: self.guard.as_ref().and_then(Guard::exhausted),

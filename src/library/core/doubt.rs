@@ -6,7 +6,7 @@
 #[doc(hidden)]
 pub mod provenance;
 
-use provenance::Scope;
+use provenance::{Caller, Entered, Scope};
 use std::cell::RefCell;
 use std::fmt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -39,6 +39,10 @@ pub enum Cause {
     RunsDisagree,
     /// The nodes were still changing when the final reads began.
     StillChanging,
+    /// The model that was fitted to a log has not passed its test.
+    NotTrusted,
+    /// A value or a definition is from before an edit.
+    Stale,
 }
 
 impl Cause {
@@ -56,6 +60,8 @@ impl Cause {
         Self::UnusedSetting,
         Self::RunsDisagree,
         Self::StillChanging,
+        Self::NotTrusted,
+        Self::Stale,
     ];
 }
 
@@ -74,9 +80,11 @@ impl Cause {
 /// | requests never sent | clients wait for each response, and so send fewer requests while a fault slows the responses (*coordinated omission*); a run ends early at a violated property | the measures of latency, `over_time` |
 /// | nothing answered | most runs have no response, or no final read has one | `Scenario`, `Recorder` |
 /// | nodes still changing | the final reads disagree, but a node's memory changed in the second half of the time to settle, or an earlier message or timer was still pending. | `converged`, `lost`, `visibility` |
+/// | a state that hardly occurred | a gauge has stayed constant in some run, and has changed fewer than 20 times in all | `Simulation` |
+/// | a fit that is not trusted | its verdict is `Trust::NotTrusted` | `at`, `plan`, `replay` and `queue` of a `FittedLog` |
 /// | runs disagree | in the last quarter of the period, the answered shares of two runs differ by more than half | `over_time`, the measures of a `Scenario` |
 /// | precision not reached | the runs have reached their cap. For `visibility`: a node's reads of a key are further apart than twice the mean delay of the late updates, or most keys have fewer than two reads at each node | `simulate_until`, `replicate_until`, `visibility` |
-/// | an unused setting | a fault after `until`, a second `regions`, a scenario's seed in `simulate`, `keys` or `skewed_keys` without keys, `disk` for the library's stores, `group_commit` without syncs, a cut that affects no traffic; retries, priorities, `think`, `capacity`, `shedding`, `retry_budget`, `slow`, `load_from` or `failover` that cannot apply | `Scenario`, `Relay`, `Queue` |
+/// | an unused setting | a fault after `until`, a second `regions`, a scenario's seed in `simulate`, `keys` or `skewed_keys` without keys, `disk` for the library's stores, `group_commit` without syncs, a `service_factor` for a node's message to itself, a cut that affects no traffic; retries, priorities, `think`, `capacity`, `shedding`, `retry_budget`, `slow`, `load_from` or `failover` that cannot apply | `Scenario`, `Relay`, `Queue` |
 ///
 /// An estimate without a warning can still be wrong. A `Simulation` knows of a heavy tail only if the model
 /// draws it with `sim.sample`. A trace and a period of `sim.observe` do not assume a steady state, and are
@@ -87,8 +95,8 @@ impl Cause {
 /// sweeps keep their `doubts()` for their tables and charts. Under a slider, a warning appears only at the
 /// positions that it concerns.
 ///
-/// A `claim` fails, and an `exercise` stays unsolved, if it rests on a result with a warning. To accept such
-/// a result on purpose, use [`with_doubts`].
+/// A `claim` fails, and an `exercise` stays unsolved, unless it is certainly independent of each result with a
+/// warning. To accept such a result on purpose, use [`with_doubts`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Doubt {
@@ -159,18 +167,22 @@ thread_local! {
 /// assert!(mean.half_width > 1.0 && doubts.len() == 1);
 /// ```
 pub fn with_doubts<T>(compute: impl FnOnce() -> T) -> (T, Vec<Doubt>) {
-    gathered_in(Scope::Accepting, compute)
+    gathered_in(provenance::enter(Scope::Accepting, ""), compute)
 }
 
 /// The same for a sweep or a slider, which reports the warnings itself. They still make a claim in `compute` fail.
 #[doc(hidden)]
 pub fn gathered<T>(compute: impl FnOnce() -> T) -> (T, Vec<Doubt>) {
-    gathered_in(Scope::Gathering, compute)
+    gathered_in(provenance::enter(Scope::Gathering, ""), compute)
 }
 
-fn gathered_in<T>(scope: Scope, compute: impl FnOnce() -> T) -> (T, Vec<Doubt>) {
+/// The same on a thread that works for the statement of another.
+pub(crate) fn gathered_for<T>(caller: &Caller, compute: impl FnOnce() -> T) -> (T, Vec<Doubt>) {
+    gathered_in(provenance::help(caller), compute)
+}
+
+fn gathered_in<T>(frame: Entered, compute: impl FnOnce() -> T) -> (T, Vec<Doubt>) {
     let gathering = Gathering::begin();
-    let frame = provenance::enter(scope, "");
     let result = compute();
     drop(frame);
     (result, gathering.end())

@@ -11,6 +11,11 @@ pub trait Holds {
     /// Returns whether the condition holds, and a text with the value found, which is empty for a
     /// `bool`.
     fn verdict(&self) -> (bool, String);
+
+    /// The limits within which the condition was checked, if it has any. A claim that holds shows them.
+    fn scope(&self) -> String {
+        String::new()
+    }
 }
 
 impl Holds for bool {
@@ -29,6 +34,10 @@ impl<T: Holds> Holds for &T {
     fn verdict(&self) -> (bool, String) {
         T::verdict(self)
     }
+
+    fn scope(&self) -> String {
+        T::scope(self)
+    }
 }
 
 /// All conditions must hold.
@@ -37,6 +46,12 @@ impl<T: Holds, const N: usize> Holds for [T; N] {
         let failed = self.iter().map(Holds::verdict).filter(|(holds, _)| !holds);
         let told: Vec<String> = failed.map(|(_, told)| told).collect();
         (told.is_empty(), told.join("; "))
+    }
+
+    fn scope(&self) -> String {
+        let mut scopes = Vec::from_iter(self.iter().map(T::scope).filter(|it| !it.is_empty()));
+        scopes.dedup();
+        scopes.join("; ")
     }
 }
 

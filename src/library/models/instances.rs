@@ -43,5 +43,5 @@ fn tools<O: Service>(scenario: &Scenario) {
     let system = System::<O>::new();
     black_box(system.simulate(scenario, Trials::runs(2)));
     black_box((system.outcome(scenario, 0).traffic(), system.trace(scenario, 0), system.fuzz(0)));
-    black_box(system.outcome(scenario, 0).visibility());
+    black_box((system.outcome(scenario, 0).visibility(), system.search()));
 }

@@ -16,7 +16,7 @@ pub mod actor {
     pub use crate::replay::{NextStep, Replay, StepKind, StepView};
     pub use crate::system::System;
     #[doc(hidden)]
-    pub use crate::system::{Probe, Stop};
+    pub use crate::system::{Probe, Stop, TimerUse, TimerUses};
 
     pub use pillars_history::consistency::{Committed, Transaction, TransactionSpec};
 

@@ -69,6 +69,8 @@ pub struct Outcome {
     pub fault: Option<Fault>,
     /// The messages of the claims that have failed without ending the cell.
     pub failed_claims: Vec<String>,
+    /// The sentences of the warnings whose results may have got into a file or another program.
+    pub written_warnings: Vec<String>,
     /// The variables that the cell stored.
     pub put: BTreeSet<String>,
     /// All variables of the session.
@@ -189,6 +191,7 @@ impl Message {
                 "kept": outcome.kept, "complete": outcome.is_complete, "refused": outcome.refused,
                 "interrupted": outcome.met_interrupt, "effects": outcome.had_effects, "read": outcome.read_files,
                 "random": outcome.drew_random_bytes, "hash_key": outcome.hash_key, "claims": outcome.failed_claims,
+                "written": outcome.written_warnings,
                 "surroundings": outcome.surroundings.as_ref().map(Surroundings::to_json),
             }),
         }
@@ -229,6 +232,8 @@ impl Message {
             "outcome" => Self::Ended(Outcome {
                 fault: Fault::from_json(&told["fault"]),
                 failed_claims: serde_json::from_value(told["claims"].clone()).unwrap_or_default(),
+                written_warnings: serde_json::from_value(told["written"].clone())
+                    .unwrap_or_default(),
                 put: names(&told["put"]),
                 kept: names(&told["kept"]),
                 is_complete: told["complete"] == true,
@@ -295,6 +300,7 @@ mod tests {
             Message::Ended(Outcome::default()),
             Message::Ended(Outcome {
                 failed_claims: vec!["a claim".to_owned()],
+                written_warnings: vec!["a warning".to_owned()],
                 fault: Some(fault),
                 put: names(&["a"]),
                 kept: names(&["a", "b"]),

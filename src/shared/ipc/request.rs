@@ -37,6 +37,8 @@ pub enum Job {
         hash_key: Option<u64>,
         /// Whether the cell goes on after a claim has failed, which its [outcome](crate::Outcome::failed_claims) then lists.
         defers_claims: bool,
+        /// What the definitions and types tell about the paths that a warning can take, as `provenance::learn` reads it.
+        facts: String,
     },
     /// From now on, end rather than let any but these runs have an effect. `None` allows all.
     AllowEffects(Option<Vec<u64>>),
@@ -94,9 +96,11 @@ impl Request {
                 again,
                 hash_key,
                 defers_claims,
+                facts,
             } => json!({
                 "run": self.run, "needs": needs, "cell": library, "origin": origin, "again": again,
                 "replacements": replacements, "hash_key": hash_key, "id": id, "defers": defers_claims,
+                "facts": facts,
             }),
             Job::AllowEffects(runs) => json!({ "run": self.run, "allow": runs }),
             Job::Release(keys) => json!({ "run": self.run, "release": keys }),
@@ -134,6 +138,7 @@ impl Request {
                     again: told["again"] == true,
                     hash_key: told["hash_key"].as_u64(),
                     defers_claims: told["defers"] == true,
+                    facts: text(told, "facts"),
                 }
             }
         };
@@ -217,6 +222,7 @@ mod tests {
             again: true,
             hash_key: Some(u64::MAX),
             defers_claims: true,
+            facts: "load #plain\n".to_owned(),
         };
         for job in [
             cell,

@@ -231,7 +231,9 @@ class Adversary(OneKernel):
         crash = self.offer("node 1 crashes")
         for line in TWO_LEADERS:
             move = self.offer(line)
-            self.assertTrue((run := self.click(move)).endswith(line))
+            run = self.click(move)
+            # A crash is followed by the writes that it has lost.
+            self.assertTrue(run.removesuffix("\n     not on the disk: (1, Some(0))").endswith(line), run)
             self.assertIsNone(self.click(move))
         self.assertIn(BROKEN, run)
         self.assertIsNone(self.click(crash))

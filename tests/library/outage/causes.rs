@@ -227,10 +227,10 @@ fn a_saturated_disk() {
 }
 
 #[test]
-fn where_no_work_stands_out_the_finder_says_so() {
+fn where_no_node_is_saturated_the_finder_names_the_work_that_has_stopped() {
     let search = monarchy(5, 3).find_outage(&Scenario::nodes(5).reads(1.0), 1);
-    blames(&search, &["cold restart"]);
-    says(&search, "No node is saturated, and no kind of message stands out.");
+    blames(&search, &["“Forward”", "cold restart"]);
+    says(&search, "No node is saturated, but some work has dried up");
 }
 
 #[test]

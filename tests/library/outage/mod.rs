@@ -1,6 +1,7 @@
 //! The outage finder: it finds the outages that there are, raises no false alarm, and gives no tick to an empty search.
 
 mod causes;
+mod silent;
 mod stores;
 mod systems;
 
@@ -224,7 +225,7 @@ fn a_storm_behind_one_key_of_many_is_an_outage() {
 fn a_leader_that_is_never_replaced_is_an_outage_without_any_load() {
     let search = monarchy(5, 3).find_outage(&Scenario::nodes(5).reads(1.0), 1);
     finds(&search, "After node 3 crashes");
-    says(&search, "No backlog explains the failures");
+    says(&search, "No backlog explains this");
     assert_eq!(search.threshold(), None);
 
     // Among many nodes, the leader is found because it is the busiest.

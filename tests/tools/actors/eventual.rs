@@ -294,7 +294,7 @@ fn a_multi_value_store_must_drop_the_values_that_were_overwritten() {
 
 #[test]
 fn the_first_sentence_of_a_model_check_has_the_bounds_of_agreement_too() {
-    let verdict = tally(0).model_check().verdict();
+    let verdict = tally(0).search().limit(500_000).run().verdict();
     let requests = |before: &str| {
         let words = verdict.split_once(before).unwrap_or_else(|| panic!("{verdict}")).1;
         words.split(' ').find_map(|word| word.parse::<usize>().ok()).unwrap()

@@ -5,6 +5,7 @@ mod classics;
 mod contention;
 mod counterexamples;
 mod eventual;
+mod evidence;
 mod failures;
 mod further_promises;
 mod goals;

@@ -118,7 +118,7 @@ fn a_search_continues_from_a_state_that_was_found() {
     let second = committed.search().requests(1).crashes(1).run();
     assert!(second.counterexample().unwrap().steps().starts_with(committed.steps()), "{second}");
     let never = system.search().requests(1).goal("two", |nodes| nodes.answered() == 2).run();
-    assert!(!never.holds() && never.verdict().starts_with("No state that was searched"));
+    assert!(!never.holds() && never.verdict().contains("“two” is out of reach"), "{never}");
 }
 
 #[test]

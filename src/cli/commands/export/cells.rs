@@ -15,6 +15,9 @@ use pillars_lecture::document::{Document, cell_name, has_tag};
 /// The name of a `main` that the notebook defines.
 const MAIN: &str = "notebook_main";
 
+/// How an output begins a warning.
+const WARNING: &str = "<b>?</b>";
+
 /// A code cell.
 #[derive(Default)]
 pub struct Cell {
@@ -35,6 +38,8 @@ pub struct Cell {
     /// The variables that it binds, and those among them whose earlier values it does not use.
     pub bound: BTreeSet<String>,
     pub fresh: BTreeSet<String>,
+    /// Whether its outputs show a warning, or it has not run.
+    pub may_warn: bool,
     /// Sentences on what the program leaves out.
     pub notes: Vec<String>,
 }
@@ -51,6 +56,8 @@ pub fn read(document: &Document) -> Result<Vec<Cell>> {
             continue;
         }
         let mut cell = Cell { name: cell_name(index, json), number: index + 1, ..Cell::default() };
+        cell.may_warn =
+            json["execution_count"].is_null() || json["outputs"].to_string().contains(WARNING);
         let name = cell.name.clone();
         match failure(json) {
             Some("CompileError" | "CommandError") => {

@@ -5,6 +5,8 @@ use std::path::Path;
 
 use pillars_engine::assistant::RustAssistant;
 use pillars_engine::polars;
+use pillars_engine::sharing::{self, Sharer};
+use pillars_parse::provenance::{CLAIMS, announced};
 use pillars_parse::{Kind, code, tokens};
 
 use super::cells::Cell;
@@ -46,6 +48,7 @@ impl Program {
     ) -> Self {
         let last = epochs.last().map(|epoch| epoch.state.clone()).unwrap_or_default();
         let (items, function) = (definitions(&last), main(cells, epochs, manifest, home, code_of));
+        let items = if is_announced(cells, epochs) { announced(&items) } else { items };
         let all = format!("{items}\n{function}");
         let (library, imports, implied) = imports(&all, &last, epochs, manifest);
         let items = code::with_outer_names(&items, &|it| !code::names(it).is_disjoint(&implied));
@@ -168,15 +171,16 @@ fn main<'a>(
             format!("/{}", home.display())
         );
     }
-    let is_claim = |name: &String| ["arithmetic", "claim", "exercise"].contains(&name.as_str());
-    let is_own = |name: &String| {
-        epochs.iter().flat_map(|it| &it.state).any(|it| it.names().any(|own| own == name))
-    };
-    if texts()
-        .any(|text| code::mentions(text).free.iter().any(|name| is_claim(name) && !is_own(name)))
-    {
-        start += "// Only the kernel can tell which claims rest on a simulation with a warning.\n\
-                  pillars::tools::doubt::provenance::accept_all();\n";
+    if is_announced(cells, epochs) {
+        start += &format!(
+            "// The calls of `provenance` tell a claim which simulations it rests on, so that only their warnings fail it.\n\
+             let _claims = pillars::cell::watch_claims({:?});\n",
+            facts(cells, manifest)
+        );
+        body = announced(&body);
+    } else if has_claims(cells, epochs) {
+        start += "// A claim fails if any simulation before it has raised a warning.\n\
+                  let _claims = pillars::cell::watch_claims(\"\");\n";
     }
     let runtime = manifest.runtime().map(|runtime| format!("{runtime}.unwrap()"));
     let (returns, end) =
@@ -201,6 +205,32 @@ fn main<'a>(
         ),
         (false, None) => format!("fn main() {returns}{{\n{start}{body}}}\n"),
     }
+}
+
+fn has_claims(cells: &[Cell], epochs: &[Epoch]) -> bool {
+    let mut texts = cells
+        .iter()
+        .flat_map(|cell| cell.items.iter().map(|it| &it.piece.text).chain([&cell.code]));
+    let is_own = |name: &String| {
+        epochs.iter().flat_map(|it| &it.state).any(|it| it.names().any(|own| own == name))
+    };
+    let is_claim = |name: &String| CLAIMS.contains(&name.as_str()) && !is_own(name);
+    texts.any(|text| code::mentions(text).free.iter().any(is_claim))
+}
+
+/// Whether the statements announce themselves. That clutters the program, so they do not if no cell has a warning.
+fn is_announced(cells: &[Cell], epochs: &[Epoch]) -> bool {
+    cells.iter().any(|cell| cell.may_warn) && has_claims(cells, epochs)
+}
+
+/// What the definitions tell about the paths that a warning can take.
+fn facts(cells: &[Cell], manifest: &Manifest) -> String {
+    let sharers = Vec::from_iter(cells.iter().flat_map(|cell| &cell.items).map(Sharer::of));
+    let sharers = Vec::from_iter(&sharers);
+    let crates = Vec::from_iter(manifest.dependencies.keys().map(String::as_str));
+    let code: String = cells.iter().map(|cell| cell.code.as_str()).collect();
+    let variables = cells.iter().flat_map(|cell| cell.bound.iter().cloned()).collect();
+    sharing::facts(&sharers, &sharing::reaches(&sharers, &crates, &code), &variables)
 }
 
 /// Whether a string in this code begins with the name of a file or a folder beside the notebook.

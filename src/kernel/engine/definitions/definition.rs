@@ -11,6 +11,7 @@ use crate::parse::outline::{Inside, Outline};
 use crate::parse::protocol::is_protocol;
 use crate::parse::{Item, Kind, Mentions, Space, words};
 use crate::polars;
+use crate::sharing::Sharer;
 use pillars_jupyter::CellNumber;
 use ra_ap_syntax::{AstNode as _, SourceFile, SyntaxKind};
 use std::collections::BTreeSet;
@@ -61,6 +62,7 @@ pub struct Definition {
     /// How its statics are told from those of an equal definition, so that they start afresh.
     pub fresh: Option<Fresh>,
     pub units: OnceLock<Vec<Arc<Unit>>>,
+    pub sharer: OnceLock<Sharer>,
     /// For a type, the paths of the types in it, unless it hides some.
     pub parts: OnceLock<Option<Vec<String>>>,
 }
@@ -130,6 +132,7 @@ impl Definition {
             since: cell,
             fresh: None,
             units: OnceLock::new(),
+            sharer: OnceLock::new(),
             parts: OnceLock::new(),
         }
     }

@@ -81,6 +81,7 @@ impl Rust {
             calls_foreign_code,
             origin: self.origin.clone(),
             answers: ended.answers.clone(),
+            facts: ended.facts.clone(),
             changed: access.touched.iter().filter(may_change).cloned().collect(),
             made: made.map(|variable| variable.id.clone()).collect(),
             access,

@@ -201,6 +201,7 @@ impl Attempt<'_> {
             again: true,
             hash_key: run.outcome.hash_key,
             defers_claims: !run.outcome.failed_claims.is_empty(),
+            facts: run.facts.clone(),
         };
         let _timer = self.started.optimiser.timer();
         let limit = self.ledger.doubt_about_inputs(&run).map(|_| PATIENCE + SLOWER * run.took);
@@ -278,7 +279,7 @@ impl Attempt<'_> {
             .run(request, None, &mut Answers::again(answers), &mut || self.stopper.code_runs());
         self.stopper.code_ends();
         match ran {
-            Ran::Ended(outcome) => Some(outcome),
+            Ran::Ended(outcome) => Some(*outcome),
             Ran::Died(_) => None,
         }
     }

@@ -32,6 +32,8 @@ pub(super) struct Ended {
     /// The user's answers to the cell's input prompts.
     pub answers: Vec<String>,
     pub took: Duration,
+    /// What the process was told about the cell, for a replay.
+    pub facts: String,
     is_worth_optimising: bool,
 }
 
@@ -86,6 +88,7 @@ impl Rust {
         program: &Program,
         io: &dyn CellIo,
     ) -> Result<Result<Ended, Death>, CellError> {
+        let (facts, about_files) = (self.facts(program), self.facts_about_files());
         let Some(started) = &mut self.started else { return Err(not_started()) };
         self.programs.insert(format!("{}.rs", program.source.name), program.lines.clone());
         let stopper = self.stopper.clone();
@@ -103,6 +106,7 @@ impl Rust {
             again: false,
             hash_key: None,
             defers_claims: self.failed_claims.is_some(),
+            facts: about_files + &facts,
         };
         let mut answers = Answers::default();
         let begun = &mut || stopper.code_runs();
@@ -125,9 +129,13 @@ impl Rust {
         let took = begin.elapsed();
         let is_worth_optimising = took > if io.is_watched() { LONG } else { LONG_IN_BATCH };
         Ok(match ran {
-            Ran::Ended(outcome) => {
-                Ok(Ended { outcome, answers: answers.given, took, is_worth_optimising })
-            }
+            Ran::Ended(outcome) => Ok(Ended {
+                outcome: *outcome,
+                answers: answers.given,
+                took,
+                facts,
+                is_worth_optimising,
+            }),
             Ran::Died(death) => Err(death),
         })
     }
@@ -153,6 +161,7 @@ impl Rust {
         }
 
         let (session, end) = (&mut self.session, ended.outcome);
+        session.written_warnings.extend(end.written_warnings);
         let before = session.names();
         program.effect.apply(session, end.is_complete);
         let gone: Vec<String> = before.difference(&end.kept).cloned().collect();
@@ -226,8 +235,10 @@ impl Rust {
             self.log.events.push(Event::Handlers);
         }
         match ran {
-            Ran::Ended(Outcome { fault: Some(fault), .. }) => Err(self.fault_error(fault, &[])),
-            Ran::Ended(Outcome { refused, .. }) => Ok(!refused),
+            Ran::Ended(end) => match end.fault {
+                Some(fault) => Err(self.fault_error(fault, &[])),
+                None => Ok(!end.refused),
+            },
             Ran::Died(death) => Err(self.died(&death, None, io)),
         }
     }

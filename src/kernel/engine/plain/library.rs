@@ -34,7 +34,7 @@ pub mod cell {
         safe fn pillars_whole(cell: &mut dyn FnMut());
         safe fn pillars_run(body: &mut dyn FnMut() -> Result<(), (String, Place)>);
         safe fn pillars_tick();
-        safe fn pillars_statement(reads: &'static str, binds: &'static str, changes: &'static str);
+        safe fn pillars_statement(words: &'static str);
         safe fn pillars_enter(is_function: bool, given: &'static str) -> Box<dyn Any>;
         fn pillars_redirect(closure: *mut usize, words: usize);
         safe fn pillars_block_on(future: Pin<&mut dyn Future<Output = ()>>);
@@ -87,8 +87,8 @@ pub mod cell {
             Function,
         }
 
-        pub fn statement(reads: &'static str, binds: &'static str, changes: &'static str) {
-            super::pillars_statement(reads, binds, changes);
+        pub fn statement(words: &'static str) {
+            super::pillars_statement(words);
         }
 
         pub fn enter(scope: Scope, given: &'static str) -> impl Sized {

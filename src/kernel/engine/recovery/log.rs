@@ -73,6 +73,8 @@ pub struct LoggedRun {
     pub origin: String,
     /// The user's answers to the cell's prompts.
     pub answers: Vec<String>,
+    /// What its claims could not rely on.
+    pub facts: String,
     pub access: Access,
     /// The earlier values that it may have changed, and the values that it has made.
     pub changed: BTreeSet<Id>,

@@ -9,6 +9,7 @@ use super::layout::{Layout, Placed};
 use crate::kinds::may_borrow;
 use crate::lines::Lines;
 use crate::parse::Form;
+use crate::parse::provenance::settable;
 use crate::session::SessionState;
 use crate::step::{Chunk, Step};
 use crate::variable::{Id, Nature, Variable};
@@ -350,7 +351,8 @@ impl<'a> Writer<'a> {
                 None => {
                     let Step { statement, chunks, is_hint } = &steps[*step];
                     if !is_check && !is_hint && !self.as_written {
-                        self.line(&statement.provenance.announcement(steps[*step].names()));
+                        let binds = settable(&statement.binds, statement.form == Form::Declaration);
+                        self.line(&statement.provenance.announcement(&binds));
                     }
                     self.chunks(role, chunks);
                 }

@@ -4,7 +4,7 @@
 use super::ticks::{GREEN, GREY, Held, badge, leave_group, tick};
 use crate::display::{Bundle, Rich, display};
 use crate::text::content;
-use pillars_core::doubt::provenance;
+use pillars_core::doubt::{Cause, provenance};
 use pillars_core::holds::Holds;
 use pillars_core::number::short;
 use pillars_ipc::{ALL_CLAIMS, CLAIM};
@@ -72,10 +72,10 @@ pub fn between(found: f64, least: f64, most: f64) -> Check {
 /// The condition is a `bool`, or a comparison by [`about`] or [`between`], whose error message
 /// contains the value found.
 ///
-/// A claim also fails if it rests on a simulation that has raised a warning. The kernel follows such a result
-/// through the variables of all cells, so a warning about another simulation fails nothing. In a program
-/// without the kernel, every warning that the thread has raised since its last claim counts. To accept a
-/// result in spite of its warning, compute it inside `with_doubts`.
+/// A claim also fails unless it is certainly independent of each result with a warning, and of stale values. The
+/// kernel follows such a result into all that its statement may have changed, shared or written, so a separate
+/// simulation's warning fails nothing. In a program without the kernel, every warning that the thread has raised
+/// counts. To accept a result in spite of its warning, compute it inside `with_doubts`.
 ///
 /// ```
 /// # use pillars::prelude::*;
@@ -84,10 +84,11 @@ pub fn between(found: f64, least: f64, most: f64) -> Check {
 /// ```
 ///
 /// # Panics
-/// If the condition does not hold, or rests on a warning. Programs that run the notebook then report a failure.
+/// If the condition does not hold, or may rest on a warning. The cell fails even if the panic is caught, or ends only
+/// a thread.
 #[track_caller]
 pub fn claim(sentence: &str, condition: impl Holds) {
-    state(sentence, false, condition.verdict());
+    state(sentence, false, &condition);
 }
 
 /// Checks a calculation with given numbers, as [`claim`] checks a result. It catches a slip of the
@@ -102,17 +103,14 @@ pub fn claim(sentence: &str, condition: impl Holds) {
 /// If the condition does not hold.
 #[track_caller]
 pub fn arithmetic(sentence: &str, condition: impl Holds) {
-    state(sentence, true, condition.verdict());
+    state(sentence, true, &condition);
 }
 
 /// The part of [`claim`] that does not depend on the type of the condition, so that cells need not
 /// compile it.
 #[track_caller]
-fn state(sentence: &str, is_arithmetic: bool, verdict: (bool, String)) {
-    let (holds, found) = unless_in_doubt(
-        verdict,
-        "; to accept such a result on purpose, compute it inside `with_doubts`",
-    );
+fn state(sentence: &str, is_arithmetic: bool, condition: &dyn Holds) {
+    let (holds, found) = unless_in_doubt(condition.verdict(), true);
     if std::env::var_os(ALL_CLAIMS).is_some() {
         // The cell goes on, so that one failed claim hides no other.
         let claim = serde_json::json!({ "sentence": sentence, "holds": holds, "found": found });
@@ -121,7 +119,7 @@ fn state(sentence: &str, is_arithmetic: bool, verdict: (bool, String)) {
     }
 
     if holds {
-        return tick(Held { sentence: sentence.to_owned(), is_arithmetic });
+        return tick(Held { sentence: scoped(sentence, condition), is_arithmetic });
     }
     let found = if found.is_empty() { found } else { format!(" ({found})") };
     let message = format!("claim failed: {sentence}{found}");
@@ -129,24 +127,45 @@ fn state(sentence: &str, is_arithmetic: bool, verdict: (bool, String)) {
         unix => crate::fault::is_deferred(&message),
         _ => false,
     };
-    assert!(is_deferred, "{message}");
+    if !is_deferred {
+        #[cfg(unix)]
+        crate::fault::note_failure(pillars_ipc::Fault::PANIC, &message);
+        panic!("{message}");
+    }
     leave_group();
 }
 
-/// Turns a verdict into a failure if it rests on a warning, whose sentence has the remedy.
-fn unless_in_doubt((holds, found): (bool, String), advice: &str) -> (bool, String) {
+/// A sentence, followed by the limits within which its condition was checked.
+fn scoped(sentence: &str, condition: &dyn Holds) -> String {
+    match condition.scope() {
+        scope if scope.is_empty() => sentence.to_owned(),
+        scope => format!("{sentence} (Checked {scope}.)"),
+    }
+}
+
+/// Turns a verdict into a failure if it may rest on a warning, whose sentence has the remedy.
+fn unless_in_doubt((holds, found): (bool, String), may_accept: bool) -> (bool, String) {
     let doubts = provenance::of_claim();
     if doubts.is_empty() {
         return (holds, found);
     }
     let warnings: Vec<_> = doubts.iter().map(|it| format!("“{}”", it.sentence)).collect();
-    let found = if holds || found.is_empty() { String::new() } else { format!("{found}, and ") };
-    (false, format!("{found}the result has the warning {}{advice}", warnings.join(" and ")))
+    let mut told = if holds || found.is_empty() { String::new() } else { format!("{found}, and ") };
+    told += &format!("the result has the warning {}", warnings.join(" and "));
+
+    if provenance::is_from_outside_variables() {
+        told += "; a static or a file keeps its warnings until you restart the kernel";
+    }
+    if may_accept && doubts.iter().any(|it| it.cause != Cause::Stale) {
+        told += "; to accept such a result on purpose, compute it inside `with_doubts`";
+    }
+    (false, told)
 }
 
 /// Shows whether the reader has solved an exercise. If `condition` does not hold, the cell shows
 /// "not yet" with the goal and the value found so far. This is not an error, so the rest of the
-/// notebook still runs. As for a [`claim`], a result with a warning does not count.
+/// notebook still runs. As for a [`claim`], a result with a warning does not count. When nbgrader or
+/// `pillars homework` runs the notebook, an unsolved exercise is an error, so its cell earns no points.
 ///
 /// ```
 /// # use pillars::prelude::*;
@@ -154,18 +173,30 @@ fn unless_in_doubt((holds, found): (bool, String), advice: &str) -> (bool, Strin
 /// let wait = Queue::mm1(load, 1.0).theory().unwrap().wait;
 /// exercise("A request waits four service times.", about(wait, 4.0, 0.05));
 /// ```
+#[track_caller]
 pub fn exercise(goal: &str, condition: impl Holds) {
-    judge(goal, condition.verdict());
+    judge(goal, &condition);
 }
 
-fn judge(goal: &str, verdict: (bool, String)) {
-    let (is_solved, found) = unless_in_doubt(verdict, "");
+#[track_caller]
+fn judge(goal: &str, condition: &dyn Holds) {
+    let (is_solved, found) = unless_in_doubt(condition.verdict(), false);
     if is_solved {
-        display(Marked { sign: "✓", word: "solved", colour: GREEN, text: goal });
+        display(Marked {
+            sign: "✓",
+            word: "solved",
+            colour: GREEN,
+            text: &scoped(goal, condition),
+        });
         return;
     }
     let text = if found.is_empty() { goal.to_owned() } else { format!("{goal} So far: {found}.") };
     display(Marked { sign: "○", word: "not yet", colour: GREY, text: &text });
+    #[cfg(unix)]
+    if crate::fault::is_graded() {
+        let message = format!("the exercise is not solved: {text}");
+        crate::fault::note_failure(pillars_ipc::Fault::ERROR, &message);
+    }
 }
 
 struct Marked<'a> {

@@ -20,6 +20,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use super::parquet::{self, Numbers};
 use super::values::Point;
 use crate::inputs::{Inputs, parts_folder};
+use crate::own_files::unnoticed;
 use crate::tools::doubt::{Cause, Doubt};
 use crate::tools::sim::Estimate;
 
@@ -156,7 +157,7 @@ fn note_reuse(series: &Path, reused: usize, missing: usize) {
 /// path contains.
 fn note(text: &str) -> std::io::Result<()> {
     let Some(notes) = env::var_os("PILLARS_REUSED") else { return Ok(()) };
-    let mut notes = fs::File::options().append(true).create(true).open(notes)?;
+    let mut notes = unnoticed(|| fs::File::options().append(true).create(true).open(notes))?;
     notes.write_all(format!("{text}\0").as_bytes())
 }
 

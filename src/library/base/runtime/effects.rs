@@ -37,12 +37,38 @@ struct Runs {
 #[cfg(target_os = "linux")]
 pub(crate) fn watch() {
     use crate::inputs::{self, Kind};
+    use pillars_core::doubt::provenance;
     use pillars_unix::{Aspect, Effect, Observer};
+
+    /// A thread's label has the run that has started it in its lower half. The upper half has the group of that statement
+    /// for the provenance of warnings, counted from 1.
+    const HALF: u32 = 32;
+
+    fn label() -> u64 {
+        let _paused = crate::allocator::paused(true);
+        let is_cell = std::process::id() == PROCESS.load(Relaxed);
+        let group = is_cell.then(provenance::for_new_thread).flatten();
+        owner() | group.map_or(0, |it| it as u64 + 1) << HALF
+    }
+
+    fn own_label() -> Option<u64> {
+        pillars_unix::thread_label().filter(|_| rayon::current_thread_index().is_none())
+    }
 
     /// The run for which this thread works. The simulations' pool of threads serves the current one.
     fn owner() -> u64 {
-        let starter = pillars_unix::thread_label();
-        starter.filter(|_| rayon::current_thread_index().is_none()).unwrap_or(RUN.load(Relaxed))
+        own_label().map_or(RUN.load(Relaxed), |label| label % (1 << HALF))
+    }
+
+    /// Tells the provenance of a file, under one name whichever links lead to it. The parts of a sweep keep the warning of
+    /// each point themselves.
+    fn trace(note: fn(&Path), path: &Path) {
+        let whole = std::path::absolute(path).unwrap_or_default();
+        if inputs::is_part(&whole) {
+            return;
+        }
+        let resolve = |it: &Path| Some(it.canonicalize().ok()?.join(whole.strip_prefix(it).ok()?));
+        note(&unnoticed(|| whole.ancestors().find_map(resolve)).unwrap_or(whole.clone()));
     }
 
     fn report(effect: Effect) {
@@ -54,11 +80,17 @@ pub(crate) fn watch() {
             Effect::Read(aspect, path) => {
                 HAS_READ.fetch_or(owner() == RUN.load(Relaxed), Relaxed);
                 match aspect {
-                    Aspect::Content => inputs::note_file(Kind::Content, path),
+                    Aspect::Content => {
+                        trace(provenance::note_read, path);
+                        inputs::note_file(Kind::Content, path);
+                    }
                     Aspect::Status => inputs::note_file(Kind::Status, path),
                 }
             }
-            Effect::Write(path) => before_effect(owner(), Some(path)),
+            Effect::Write(path) => {
+                trace(provenance::note_write, path);
+                before_effect(owner(), Some(path));
+            }
             Effect::Other => before_effect(owner(), None),
         }
     }
@@ -67,7 +99,8 @@ pub(crate) fn watch() {
         ORIGINALS.get_or_init(|| Originals(folder.into()));
     }
     PROCESS.store(std::process::id(), Relaxed);
-    pillars_unix::watch_effects(Observer { report, label: owner });
+    provenance::watch(|| ((own_label()? >> HALF) as usize).checked_sub(1));
+    pillars_unix::watch_effects(Observer { report, label });
 }
 
 fn before_effect(run: u64, path: Option<&Path>) {

@@ -5,8 +5,9 @@ use pillars_core::interrupt::{self, Interrupted};
 use pillars_core::printing::{is_replaying, note_place_of_panic};
 use pillars_ipc::{Fault, Place, location_of};
 use std::any::Any;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::panic::{self, Location, PanicHookInfo};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 use std::thread::ThreadId;
 
@@ -155,6 +156,50 @@ pub(crate) fn is_deferred(message: &str) -> bool {
         }
         true
     })
+}
+
+/// The first failure since the last cell has ended. Its panic may be caught, or may end only a thread.
+static FAILURE: Mutex<Option<Fault>> = Mutex::new(None);
+
+thread_local! {
+    /// Whether the running code is a test or a figure under a slider, which reports its own failure.
+    static IS_SHOWN_IN_PLACE: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Runs code whose failed claims do not fail the cell, because the caller shows their panics.
+pub(crate) fn shown_in_place<T>(work: impl FnOnce() -> T) -> T {
+    let before = IS_SHOWN_IN_PLACE.replace(true);
+    let result = work();
+    IS_SHOWN_IN_PLACE.set(before);
+    result
+}
+
+/// Makes the cell end with this error, whatever its code does next. A thread of the pool passes its panic to the caller,
+/// and the checkers report that of a handler.
+#[track_caller]
+pub(crate) fn note_failure(ename: &'static str, message: &str) {
+    let is_passed_on = rayon::current_thread_index().is_some() && ename == Fault::PANIC;
+    if !is_passed_on && !IS_SHOWN_IN_PLACE.get() && !interrupt::is_reported() {
+        let at = Some(place_of(Location::caller()));
+        let fault = Fault { ename, evalue: message.to_owned(), at, calls: vec![] };
+        FAILURE.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert(fault);
+    }
+}
+
+pub(crate) fn overlooked_failure() -> Option<Fault> {
+    FAILURE.lock().unwrap_or_else(PoisonError::into_inner).take()
+}
+
+static IS_GRADED: AtomicBool = AtomicBool::new(false);
+
+/// Finds out whether nbgrader runs the notebook, before a cell can change the environment.
+pub(crate) fn note_grading() {
+    IS_GRADED.store(std::env::var_os("NBGRADER_EXECUTION").is_some(), Relaxed);
+}
+
+/// Whether a cell earns points unless it ends with an error.
+pub(crate) fn is_graded() -> bool {
+    IS_GRADED.load(Relaxed)
 }
 
 pub(crate) fn taken_claims() -> Vec<String> {

@@ -50,7 +50,11 @@ impl Test {
     /// Runs the test on a new thread, so that it has its own thread-locals. Returns why it fails.
     fn failure(self) -> Option<String> {
         let thread = std::thread::Builder::new().name(self.name.to_owned()).stack_size(STACK);
-        let ended = match thread.spawn(self.run) {
+        let run = move || {
+            crate::cell::provenance::detach();
+            fault::shown_in_place(self.run)
+        };
+        let ended = match thread.spawn(run) {
             Ok(thread) => thread.join().map_err(|payload| fault_of(payload.as_ref())),
             Err(error) => return Some(format!("the test's thread cannot be started: {error}")),
         };

@@ -53,6 +53,11 @@ pub(crate) fn parts_folder() -> Option<PathBuf> {
     env::var_os("PILLARS_PARTS").filter(|folder| !folder.is_empty()).map(PathBuf::from)
 }
 
+/// Whether a path leads into that folder.
+pub(crate) fn is_part(path: &Path) -> bool {
+    parts_folder().is_some_and(|folder| START.join(path).starts_with(START.join(folder)))
+}
+
 /// Takes note of the current folder, before a cell can change it.
 pub(crate) fn begin() {
     LazyLock::force(&START);
@@ -61,14 +66,11 @@ pub(crate) fn begin() {
 /// Records that a cell is about to read a file or a folder.
 pub(crate) fn note_file(kind: Kind, path: &Path) {
     let Ok(path) = std::path::absolute(path) else { return };
-    let parts = parts_folder().map(|folder| START.join(folder));
-    if path.starts_with("/dev") && !path.starts_with("/dev/shm")
-        || parts.as_ref().is_some_and(|it| path.starts_with(it))
-    {
+    if path.starts_with("/dev") && !path.starts_with("/dev/shm") || is_part(&path) {
         return;
     }
     let input = (kind, path.strip_prefix(&*START).unwrap_or(&path).to_owned());
-    with_record(|record| match parts {
+    with_record(|record| match parts_folder() {
         Some(_) => record.add_present(input),
         None => drop(record.undigested.insert(input)),
     });

@@ -32,6 +32,7 @@ pub fn main() {
     let _paused = allocator::paused(true);
     pillars_unix::unbuffer_c_output();
     surroundings::watch();
+    crate::fault::note_grading();
     crate::inputs::begin();
     // Block the progress signal on this thread, because it would interrupt a cell that waits on a socket.
     pillars_unix::listen_for(pillars_unix::Signal::Sign, false);
@@ -76,7 +77,18 @@ fn run(Request { run, job }: Request) -> Result<(), String> {
     waits::threads::begin_cell();
     effects::begin_run(run);
     let (needs, library, replacements, origin, again, hash_key) = match job {
-        Job::Cell { needs, library, replacements, origin, id, again, hash_key, defers_claims } => {
+        Job::Cell {
+            needs,
+            library,
+            replacements,
+            origin,
+            id,
+            again,
+            hash_key,
+            defers_claims,
+            facts,
+        } => {
+            cell::provenance::learn(&facts);
             crate::fault::defer_claims(defers_claims);
             kept::begin_cell(id);
             (needs, library, replacements, origin, again, hash_key)
@@ -102,6 +114,7 @@ fn run(Request { run, job }: Request) -> Result<(), String> {
         }
         Job::Comm(message) => {
             display::begin_run(run, false);
+            cell::provenance::renew();
             // The effect of a message also depends on all earlier messages, so it has no origin hash.
             parts::begin_cell("");
             if matches!(&message.step, pillars_ipc::Step::Open { target } if target == kept::TARGET)

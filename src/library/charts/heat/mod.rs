@@ -7,7 +7,7 @@ use super::checks;
 use super::{figure, unreliable};
 use crate::Bundle;
 use crate::text::printable;
-use pillars_core::doubt::{Doubt, with_doubts};
+use pillars_core::doubt::{Doubt, gathered};
 use pillars_core::number::{digits_for, label, thousands};
 use std::fmt::Display;
 
@@ -144,7 +144,7 @@ impl HeatMap {
         let mut squares = vec![];
         for (row, row_name) in rows.iter().enumerate() {
             for (column, name) in columns.iter().enumerate() {
-                let (square, doubts) = with_doubts(|| square(column, row));
+                let (square, doubts) = gathered(|| square(column, row));
                 doubts.iter().for_each(Doubt::raise);
                 let place = format!("the square in column `{name}` and row `{row_name}`");
                 assert!(

@@ -1,23 +1,44 @@
-//! Which warnings a value rests on, so that a claim fails on its own simulation's warning and on no other.
+//! Which warnings a value may rest on. A claim passes only if it is certainly independent of all of them.
 //!
-//! A number cannot carry a warning, so the kernel announces each statement of a cell, with the variables that it reads
-//! and sets (`src/kernel/parse/provenance.rs`). A statement rests on the warnings of the variables that it reads and
-//! on those that it raises, and passes them to the variables that it sets. Blocks that contain a claim announce their
-//! statements too. In a program without the kernel, a claim rests on all that its thread has raised since the last one.
+//! A number cannot carry a warning, so each statement of a cell announces what it may do. A statement rests on the warnings
+//! of all that it may read and on those that it raises, and passes them to all that it may set. Blocks that contain a claim
+//! announce their statements too. `src/kernel/parse/provenance.rs` writes the announcements, which consist of these words:
+//!
+//! | word | the statement |
+//! |---|---|
+//! | `x`, `?x` | reads `x`; with `?`, only inside `with_doubts` |
+//! | `+x`, `+&x` | binds `x`; with `&`, as `mut` |
+//! | `&x`, `&x.m` | may change or borrow `x`, if that is `mut`; with `.m`, only if the user has a method `m` |
+//! | `=x` | replaces all of `x` |
+//! | `~x` | decides whether one of its blocks changes `x` |
+//! | `#value`, `#jumps` | gives its block's value; may leave its block early |
+//! | `#shares` | may make state that several variables can reach |
+//! | `#statics`, `#files`, `#outside` | may use a static; a file; another program or a socket |
+//! | `#later` | may start a thread or leave a handler behind |
+//!
+//! What only the definitions and the types can tell comes with each cell, as the *facts* that [`learn`] describes.
+//! In a program without announcements, a claim rests on all that its thread has raised.
 
-use super::Doubt;
-use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+mod sharing;
+mod statements;
+
+use super::{Cause, Doubt};
+use sharing::{Group, OUTSIDE, STATICS};
+use statements::{Frame, Provenance};
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::{LazyLock, Mutex, OnceLock, PoisonError};
 
 /// What a frame stands for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Scope {
     /// The top level of a cell.
     Cell,
-    /// A block or a closure, which sees the variables around it.
+    /// A block that runs as a part of its statement, and sees the variables around it.
     Block,
-    /// The body of a function, which does not.
+    /// The body of a function or a closure, which gets all else from its caller.
     Function,
     /// A call that takes the warnings raised in it, and reports them in its own way.
     Gathering,
@@ -25,196 +46,205 @@ pub enum Scope {
     Accepting,
 }
 
-struct Frame {
-    scope: Scope,
-    variables: BTreeMap<String, Vec<Doubt>>,
-    running: Statement,
-}
-
-#[derive(Default)]
-struct Statement {
-    /// The warnings that it has read or raised itself. The patterns of its blocks are bound to values with these.
-    inputs: Vec<Doubt>,
-    /// Those of the statements in its blocks.
-    inner: Vec<Doubt>,
-    binds: &'static str,
-    changes: &'static str,
-}
-
-#[derive(Default)]
-struct Provenance {
-    frames: Vec<Frame>,
-    /// The variables of earlier cells.
-    session: BTreeMap<String, Vec<Doubt>>,
-    /// What was raised outside any frame, in a program without the kernel.
-    loose: Vec<Doubt>,
+/// The calling thread: a number of its own, and the group of the statement that has started it, if that is known.
+#[derive(Clone, Copy)]
+struct Thread {
+    id: usize,
+    starter: Option<Group>,
 }
 
 thread_local! {
-    static PROVENANCE: RefCell<Provenance> = RefCell::default();
+    static THREAD: Cell<Option<Thread>> = const { Cell::new(None) };
+
+    /// What this thread has raised, in a program without announcements.
+    static LOOSE: RefCell<Vec<Doubt>> = const { RefCell::new(vec![]) };
 }
 
-/// In the kernel, the warnings that other threads have raised for the statement that the cell is running.
-fn from_other_threads() -> MutexGuard<'static, Option<Vec<Doubt>>> {
-    static RAISED: Mutex<Option<Vec<Doubt>>> = Mutex::new(None);
-    RAISED.lock().unwrap_or_else(PoisonError::into_inner)
-}
+/// Tells what [`for_new_thread`] has returned when the calling thread was started.
+static LABEL: OnceLock<fn() -> Option<Group>> = OnceLock::new();
 
-/// Begins a statement, and ends the one before it. Each argument has names that are separated by spaces.
-pub fn statement(reads: &'static str, binds: &'static str, changes: &'static str) {
-    PROVENANCE.with_borrow_mut(|state| {
-        state.end_statement();
-        let mut inputs = vec![];
-        for name in reads.split_whitespace() {
-            join_all(state.variables_with(name).get(name).into_iter().flatten(), &mut inputs);
-        }
-        if let Some(frame) = state.frames.last_mut() {
-            frame.running = Statement { inputs, inner: vec![], binds, changes };
-        }
+fn with_state<T>(work: impl FnOnce(&mut Provenance, Thread) -> T) -> T {
+    static STATE: LazyLock<Mutex<Provenance>> = LazyLock::new(Mutex::default);
+    static THREADS: AtomicUsize = AtomicUsize::new(0);
+
+    let thread = THREAD.get().unwrap_or_else(|| Thread {
+        id: THREADS.fetch_add(1, Relaxed),
+        starter: LABEL.get().and_then(|label| label()),
     });
+    THREAD.set(Some(thread));
+    work(&mut STATE.lock().unwrap_or_else(PoisonError::into_inner), thread)
+}
+
+/// Begins a statement, and ends the one before it.
+pub fn statement(words: &'static str) {
+    with_state(|state, thread| state.begin_statement(thread, words));
 }
 
 /// Ends its frame when it is dropped.
 #[must_use]
 pub struct Entered(usize);
 
-/// Begins a frame. Its parameters and patterns bind the names `given` to values from the running statement.
+/// Begins a frame, in which the variables that the words `given` bind come from the running statement.
 pub fn enter(scope: Scope, given: &'static str) -> Entered {
-    PROVENANCE.with_borrow_mut(|state| {
-        state.take_from_other_threads();
-        let inputs = state.frames.last().map(|it| it.running.inputs.clone()).unwrap_or_default();
-        let variables =
-            given.split_whitespace().map(|name| (name.to_owned(), inputs.clone())).collect();
-        // A frame without statements of its own continues the one around it.
-        let inputs = if scope == Scope::Gathering { inputs } else { vec![] };
-        state.frames.push(Frame {
-            scope,
-            variables,
-            running: Statement { inputs, ..Statement::default() },
-        });
-        Entered(state.frames.len() - 1)
+    Entered(with_state(|state, thread| state.enter(thread, scope, given)))
+}
+
+/// What a statement hands to the threads that work for it.
+pub(crate) struct Caller {
+    scope: Scope,
+    doubts: Vec<Doubt>,
+    group: Option<Group>,
+}
+
+/// The running statement as such a caller.
+pub(crate) fn caller() -> Caller {
+    with_state(|state, thread| {
+        let mut doubts = state.inputs(thread);
+        LOOSE.with_borrow(|loose| join_all(loose, &mut doubts));
+        let is_accepting = state.is_in(thread, Scope::Accepting);
+        let scope = if is_accepting { Scope::Accepting } else { Scope::Gathering };
+        Caller { scope, doubts, group: state.group_of(thread) }
     })
+}
+
+/// Begins a frame in which this thread works for a caller, which raises the warnings itself.
+pub(crate) fn help(caller: &Caller) -> Entered {
+    let frame = Frame::within(caller.scope, caller.doubts.clone(), caller.group);
+    Entered(with_state(|state, thread| state.push(thread, frame)))
 }
 
 impl Drop for Entered {
     fn drop(&mut self) {
-        PROVENANCE.with_borrow_mut(|state| {
-            while state.frames.len() > self.0 {
-                state.leave();
-            }
-        });
+        with_state(|state, thread| state.leave_until(thread, self.0, !std::thread::panicking()));
     }
 }
 
 /// Makes the running statement rest on a warning.
 pub fn rest_on(doubt: &Doubt) {
-    PROVENANCE.with_borrow_mut(|state| state.rest_on(doubt));
-}
-
-/// Whether a call of `with_doubts` is under way on this thread.
-pub fn is_accepting() -> bool {
-    PROVENANCE.with_borrow(|state| state.frames.iter().any(|frame| frame.scope == Scope::Accepting))
-}
-
-/// The warnings on which a claim in the running statement rests.
-pub fn of_claim() -> Vec<Doubt> {
-    if is_accepting() {
-        return vec![];
+    let is_followed = with_state(|state, thread| {
+        state.rest_on(thread, std::slice::from_ref(doubt));
+        state.main.is_some() || state.stacks.contains_key(&thread.id)
+    });
+    if !is_followed {
+        LOOSE.with_borrow_mut(|all| doubt.join(all));
     }
-    PROVENANCE.with_borrow_mut(|state| {
-        state.take_from_other_threads();
-        match state.frames.last() {
-            Some(frame) => frame.running.all(),
-            None => {
-                from_other_threads().clone().unwrap_or_else(|| std::mem::take(&mut state.loose))
-            }
+}
+
+/// Whether a call of `with_doubts` is under way for this thread.
+pub fn is_accepting() -> bool {
+    with_state(|state, thread| state.is_in(thread, Scope::Accepting))
+}
+
+/// The warnings on which a claim in the running statement may rest.
+pub fn of_claim() -> Vec<Doubt> {
+    with_state(|state, thread| {
+        let mut all = Vec::from_iter(state.stale.clone());
+        if !state.is_in(thread, Scope::Accepting) {
+            join_all(&state.inputs(thread), &mut all);
+            LOOSE.with_borrow(|loose| join_all(loose, &mut all));
         }
+        all
     })
 }
 
-/// Lets the claims of this thread pass in spite of warnings, in a program that was exported from a notebook.
-pub fn accept_all() {
-    std::mem::forget(enter(Scope::Accepting, ""));
+/// Whether one of those warnings is in a static or a file, where running a cell again does not remove it.
+pub fn is_from_outside_variables() -> bool {
+    with_state(|state, thread| {
+        let lasting = [state.groups.doubts(STATICS), state.groups.written()].concat();
+        state.inputs(thread).iter().any(|doubt| lasting.contains(doubt))
+    })
 }
 
-/// Begins the frame of a cell.
-pub fn begin_cell() {
-    *from_other_threads() = Some(vec![]);
-    let frame =
-        Frame { scope: Scope::Cell, variables: BTreeMap::new(), running: Statement::default() };
-    PROVENANCE.with_borrow_mut(|state| state.frames = vec![frame]);
-}
-
-/// Ends it. The cell has `stored` some of the variables that exist now. If it has failed, the others are as before.
-pub fn end_cell(stored: &BTreeSet<String>, existing: &BTreeSet<String>) {
-    PROVENANCE.with_borrow_mut(|state| {
-        state.frames.truncate(1);
-        state.end_statement();
-        let own = state.frames.pop().into_iter().flat_map(|frame| frame.variables);
-        state.session.extend(own.filter(|(name, _)| stored.contains(name)));
-        state.session.retain(|name, doubts| existing.contains(name) && !doubts.is_empty());
+/// Takes the facts for the next cell, a line for each:
+///
+/// | line | means |
+/// |---|---|
+/// | `name words` | a statement with this name has these words too; the name `*` stands for every statement |
+/// | `name #plain` | the variable that the cell binds is plain data, so it shares nothing |
+/// | `name #method` | the user has a method of this name |
+/// | `!stale sentence` | the cell uses something stale |
+/// | `!old name sentence` | the variable keeps code that has been replaced |
+/// | `!written sentence` | a result with this warning has been written, perhaps before a crash |
+pub fn learn(facts: &str) {
+    // Statements refer to these words as they do to their own, which is faster than copying them.
+    let facts: &'static str = facts.to_owned().leak();
+    with_state(|state, _| {
+        (state.facts, state.stale) = Default::default();
+        for (name, rest) in facts.lines().filter_map(|line| line.split_once(' ')) {
+            let stale = |sentence| Doubt::new(Cause::Stale, sentence);
+            match name {
+                "!stale" => state.stale = Some(stale(rest)),
+                "!old" => {
+                    let (name, sentence) = rest.split_once(' ').unwrap_or_default();
+                    stale(sentence).join(&mut state.session.entry(name.into()).or_default().doubts);
+                }
+                "!written" if state.groups.written().iter().any(|it| it.sentence == rest) => {}
+                "!written" => state.groups.distrust(OUTSIDE, &[Doubt::new(Cause::Imprecise, rest)]),
+                _ => state.facts.entry(name).or_default().extend(rest.split(' ')),
+            }
+        }
     });
 }
 
-impl Provenance {
-    fn rest_on(&mut self, doubt: &Doubt) {
-        match self.frames.last_mut() {
-            Some(frame) => doubt.join(&mut frame.running.inputs),
-            None => doubt.join(from_other_threads().as_mut().unwrap_or(&mut self.loose)),
-        };
-    }
-
-    fn take_from_other_threads(&mut self) {
-        if self.frames.first().is_some_and(|frame| frame.scope == Scope::Cell) {
-            let raised = from_other_threads().replace(vec![]);
-            raised.iter().flatten().for_each(|doubt| self.rest_on(doubt));
-        }
-    }
-
-    /// Passes the warnings of the running statement to the variables that it sets, and to the statement around it.
-    fn end_statement(&mut self) {
-        self.take_from_other_threads();
-        let Some(frame) = self.frames.last_mut() else { return };
-        let (scope, ended) = (frame.scope, std::mem::take(&mut frame.running));
-        let doubts = ended.all();
-
-        for name in ended.changes.split_whitespace() {
-            self.variables_with(name).insert(name.to_owned(), doubts.clone());
-        }
-        let Some((frame, around)) = self.frames.split_last_mut() else { return };
-        frame
-            .variables
-            .extend(ended.binds.split_whitespace().map(|it| (it.to_owned(), doubts.clone())));
-
-        match (scope, around.last_mut()) {
-            (Scope::Cell | Scope::Gathering | Scope::Accepting, _) => {}
-            (Scope::Block, Some(outer)) => join_all(&doubts, &mut outer.running.inner),
-            _ => doubts.iter().for_each(|doubt| match around.last_mut() {
-                Some(outer) => _ = doubt.join(&mut outer.running.inputs),
-                None => _ = from_other_threads().as_mut().map(|all| doubt.join(all)),
-            }),
-        }
-    }
-
-    fn leave(&mut self) {
-        self.end_statement();
-        self.frames.pop();
-    }
-
-    /// The variables of the innermost frame that has this name. A function sees none beyond its own.
-    fn variables_with(&mut self, name: &str) -> &mut BTreeMap<String, Vec<Doubt>> {
-        let is_owner =
-            |it: &&mut Frame| it.scope == Scope::Function || it.variables.contains_key(name);
-        self.frames.iter_mut().rfind(is_owner).map_or(&mut self.session, |it| &mut it.variables)
-    }
+/// Forgets that the last cell was stale, before the handler of a widget runs.
+pub fn renew() {
+    with_state(|state, _| state.stale = None);
 }
 
-impl Statement {
-    fn all(&self) -> Vec<Doubt> {
-        let mut all = self.inputs.clone();
-        join_all(&self.inner, &mut all);
-        all
-    }
+/// The sentences of the warnings that may have got into a file or another program.
+pub fn written() -> Vec<String> {
+    with_state(|state, _| state.groups.written().into_iter().map(|it| it.sentence).collect())
+}
+
+/// Says that [`note_read`] and [`note_write`] will be called for all files, and how a thread finds its label.
+pub fn watch(label: fn() -> Option<Group>) {
+    LABEL.get_or_init(|| label);
+}
+
+fn is_watched() -> bool {
+    LABEL.get().is_some()
+}
+
+/// Takes note that this thread opens a file or a folder for reading.
+pub fn note_read(path: &Path) {
+    with_state(|state, thread| state.read(thread, path));
+}
+
+/// Takes note that this thread creates, overwrites or removes a file.
+pub fn note_write(path: &Path) {
+    with_state(|state, thread| state.write(thread, path));
+}
+
+/// The label of a thread that this one is about to start.
+pub fn for_new_thread() -> Option<Group> {
+    with_state(|state, thread| state.group_of(thread))
+}
+
+/// Makes this thread independent of the statement that has started it, as a test is.
+pub fn detach() {
+    with_state(|state, thread| {
+        THREAD.set(Some(Thread { starter: Some(state.groups.fresh()), ..thread }));
+    });
+}
+
+/// Begins the frame of a cell, or of a program that was exported from a notebook.
+pub fn begin_cell() {
+    with_state(|state, thread| {
+        state.main = Some(thread.id);
+        state.stacks.insert(thread.id, vec![Frame::within(Scope::Cell, vec![], None)]);
+    });
+}
+
+/// Ends it. The cell has `stored` some of the variables that exist now. If it has failed, the others are as before.
+pub fn end_cell(stored: &BTreeSet<String>, existing: &BTreeSet<String>, is_complete: bool) {
+    with_state(|state, thread| {
+        state.leave_until(thread, 1, false);
+        state.end_statement(thread, is_complete);
+        let frames = state.stacks.remove(&thread.id).unwrap_or_default();
+        let own = frames.into_iter().flat_map(|frame| frame.variables);
+        state.session.extend(own.filter(|(name, _)| stored.contains(name)));
+        state.session.retain(|name, _| existing.contains(name));
+    });
 }
 
 fn join_all<'a>(doubts: impl IntoIterator<Item = &'a Doubt>, all: &mut Vec<Doubt>) {

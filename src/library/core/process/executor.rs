@@ -28,6 +28,8 @@ const MOST_IDLE_STEPS: u64 = 10_000_000;
 #[derive(Clone, Debug)]
 pub(super) struct Replication {
     pub samples: BTreeMap<(String, Measure), Sample>,
+    /// How often each gauge has changed.
+    pub changes: BTreeMap<String, u64>,
     /// The length of the observation period.
     pub span: f64,
     /// The increase in the number of processes from the first counted customer to the last.
@@ -232,8 +234,10 @@ fn results(engine: &mut Engine) -> Replication {
     for (name, tally) in replace(&mut engine.tallies, Named::new()).into_pairs() {
         add(&name, (Measure::Mean, tally.into()));
     }
+    let mut changes = BTreeMap::new();
     for (name, gauge) in replace(&mut engine.gauges, Named::new()).into_pairs() {
         add(&name, (Measure::Mean, Sample::ratio(gauge.area_until(end), span)));
+        changes.insert(name.to_string(), gauge.changes);
     }
-    Replication { samples, span, growth, is_steady: is_bounded, heavy_tail }
+    Replication { samples, changes, span, growth, is_steady: is_bounded, heavy_tail }
 }

@@ -117,11 +117,14 @@ pub(super) struct TimeAverage {
     pub value: f64,
     since: f64,
     area: f64,
+    /// How often the value has changed after the beginning.
+    pub changes: u64,
 }
 
 impl TimeAverage {
     pub fn set(&mut self, clock: f64, value: f64) {
-        *self = Self { value, since: clock, area: self.area_until(clock) };
+        let changes = self.changes + u64::from(value != self.value && clock > 0.0);
+        *self = Self { value, since: clock, area: self.area_until(clock), changes };
     }
 
     pub fn add(&mut self, clock: f64, change: f64) {
@@ -129,7 +132,7 @@ impl TimeAverage {
     }
 
     pub fn restart(&mut self, clock: f64) {
-        (self.since, self.area) = (clock, 0.0);
+        (self.since, self.area, self.changes) = (clock, 0.0, 0);
     }
 
     pub fn area_until(&self, clock: f64) -> f64 {

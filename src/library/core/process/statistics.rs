@@ -4,7 +4,7 @@ use super::executor::Replication;
 use super::measures::{Measure, Sample, Tally};
 use crate::checks::fraction;
 use crate::columns::Columns;
-use crate::doubt::Doubt;
+use crate::doubt::{Cause, Doubt};
 use crate::number::short;
 use crate::sim::Estimate;
 use crate::sim::pooled;
@@ -172,6 +172,7 @@ impl Statistics {
     pub fn columns(&self) -> Columns {
         self.doubts.iter().for_each(Doubt::raise);
         let rows = self.rows();
+        rows.iter().filter_map(|row| self.rare_state(row.0, row.1)).for_each(|it| it.raise());
         let names: Vec<&str> = rows.iter().map(|row| row.0).collect();
         let measures: Vec<&str> = rows.iter().map(|row| row.1.words()).collect();
         let of = |part: fn(Estimate) -> f64| -> Vec<f64> {
@@ -227,9 +228,25 @@ impl Statistics {
         Some(if is_share { ratio.in_bursts(&parts, self.burst()) } else { ratio })
     }
 
+    /// The warning about a gauge that has hardly changed. Nothing then tells how often or for how long it takes other values.
+    fn rare_state(&self, name: &str, measure: Measure) -> Option<Doubt> {
+        const FEW: u64 = 20;
+        let changes = || self.replications.iter().filter_map(|it| it.changes.get(name));
+        let (total, is_ever_constant) = (changes().sum::<u64>(), changes().any(|it| *it == 0));
+        (measure == Measure::Mean && is_ever_constant && total < FEW).then(|| {
+            let how = if total == 0 { "never changed" } else { "hardly ever changed" };
+            let sentence = format!(
+                "The gauge {name:?} has {how}, so its interval leaves out the states that are too rare for these runs; \
+                 simulate for longer, or use a `MarkovChain`."
+            );
+            Doubt::new(Cause::FewObservations, sentence)
+        })
+    }
+
     #[track_caller]
     fn estimate(&self, place: &str, name: &str, measure: Measure) -> Estimate {
         self.check_name(place, name, measure);
+        self.rare_state(name, measure).iter().for_each(Doubt::raise);
         self.doubts.iter().for_each(Doubt::raise);
         let Some(estimate) = self.pooled(name, measure) else {
             panic!(
@@ -284,6 +301,9 @@ impl Statistics {
 impl fmt::Debug for Statistics {
     fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
         self.rows().into_iter().try_for_each(|(name, measure, estimate)| match estimate {
+            Some(estimate) if let Some(doubt) = self.rare_state(name, measure) => {
+                writeln!(f, "{name}, {}: {estimate}\n{doubt}", measure.words())
+            }
             Some(estimate) => writeln!(f, "{name}, {}: {estimate}", measure.words()),
             None => writeln!(f, "{name}, {}: too few observations", measure.words()),
         })

@@ -1,7 +1,7 @@
 //! Independent replications, run in parallel on all processors. The results do not depend on the
 //! number of processors.
 
-use crate::doubt::{Doubt, with_doubts};
+use crate::doubt::{Doubt, gathered_for, provenance};
 use crate::progress::Task;
 use rayon::prelude::*;
 use std::collections::BTreeMap;
@@ -138,7 +138,7 @@ fn run_counted(count: u64, job: Job) {
 
 fn run(count: u64, job: Job) {
     let first_failed = AtomicU64::new(u64::MAX);
-    let raised = Mutex::new(BTreeMap::new());
+    let (raised, caller) = (Mutex::new(BTreeMap::new()), provenance::caller());
     (0..count).into_par_iter().for_each(|number| {
         if first_failed.load(Ordering::Relaxed) < number {
             // An earlier job has failed, so skip this one. This payload is never seen, because the panic of the lowest
@@ -147,7 +147,7 @@ fn run(count: u64, job: Job) {
         }
         let tried = catch_unwind(AssertUnwindSafe(|| {
             crate::interrupt::tick();
-            let ((), doubts) = with_doubts(|| job(number));
+            let ((), doubts) = gathered_for(&caller, || job(number));
             if !doubts.is_empty()
                 && let Ok(mut raised) = raised.lock()
             {

@@ -5,6 +5,7 @@ use super::backoff::Backoff;
 use super::discipline::Discipline;
 use super::run::start;
 use pillars_core::checks::positive;
+use pillars_core::doubt::{Cause, Doubt};
 use pillars_core::sim::Distribution;
 use pillars_core::sim::time::Now;
 use std::fmt;
@@ -44,6 +45,8 @@ pub struct Queue {
     pub(super) retries: Option<Backoff>,
     /// The time until a server fails, and the repair time.
     pub(super) breakdowns: Option<(Distribution, Distribution)>,
+    /// Whether it was fitted to a log, and has failed its test.
+    pub(super) is_distrusted: bool,
 }
 
 /// The largest number of servers that can be simulated.
@@ -253,8 +256,18 @@ impl Queue {
         self.capacity.is_some() || self.patience.is_some() || self.balking.is_some()
     }
 
+    /// Raises a warning if the queue's predictions are not to be trusted.
+    pub(super) fn check_trust(&self) {
+        const SENTENCE: &str = "The model that was fitted to the log is not to be trusted, and so neither are its \
+                                predictions; display the fit to see why.";
+        if self.is_distrusted {
+            Doubt::new(Cause::NotTrusted, SENTENCE).raise();
+        }
+    }
+
     #[track_caller]
     pub(super) fn check(&self, place: &str, customers: usize) {
+        self.check_trust();
         if let Some(count) = self.arrivals.count() {
             assert!(
                 count >= customers,
@@ -353,6 +366,7 @@ impl Queue {
             balking: None,
             retries: None,
             breakdowns: None,
+            is_distrusted: false,
         }
     }
 }

@@ -17,6 +17,9 @@ const JOBS: f64 = 1.0;
 /// A change within the margin counts too if it lasts, and if it is worse by this factor.
 const STRIKING: f64 = 3.0;
 
+/// A throughput that is lower than any without a fault by this factor is no outage, but no full recovery either.
+const DEGRADED: f64 = 1.05;
+
 /// The share of failures from which a window or a group is down, whatever the baseline does.
 const DOWN: f64 = 0.5;
 
@@ -43,6 +46,8 @@ pub struct Norm {
     waiting: f64,
     /// The groups whose requests are usually answered, each with whether it is busy.
     groups: Vec<(Group, bool)>,
+    /// The highest share of stale responses in each group.
+    staleness: BTreeMap<Group, f64>,
 }
 
 impl Norm {
@@ -61,6 +66,14 @@ impl Norm {
         // If some node has no client, a new leader may be farther from the clients, which costs each request a round trip.
         let has_clients = |node| groups.get(&Group::Node(node)).is_some_and(|it| it.requests > 0);
         let fall = if (0..serving).all(has_clients) { FACTOR } else { STRIKING };
+
+        let worst_staleness = |group: &Group| {
+            (
+                group.clone(),
+                windows.iter().map(|it| it.count(group).staleness()).fold(0.0, f64::max),
+            )
+        };
+        let staleness = groups.keys().map(worst_staleness).collect();
 
         groups.retain(|_, count| count.failing() <= 2.0 * HEALTHY);
         let classified = |(group, count): (Group, Count)| {
@@ -82,6 +95,7 @@ impl Norm {
             fall,
             waiting: STRIKING * worst(Window::waiting) + JOBS,
             groups: groups.into_iter().map(classified).collect(),
+            staleness,
         }
     }
 
@@ -97,6 +111,20 @@ impl Norm {
     /// Whether far more requests fail than usual, although they may be few. One such window may be chance.
     pub fn fails_unusually(&self, window: &Window) -> bool {
         exceeds(window.all, self.lasting_failures)
+    }
+
+    /// Whether far more responses are stale than usual, in some group. One such window may be chance.
+    pub fn is_stale(&self, window: &Window) -> bool {
+        self.staleness.iter().any(|(group, usual)| {
+            let (count, limit) =
+                (window.count(group), (FACTOR * usual + MARGIN).min(STRIKING * usual));
+            count.stale >= LEAST_FAILURES && count.staleness() > limit.min(usual.midpoint(1.0))
+        })
+    }
+
+    /// Whether the throughput is lower than any without a fault.
+    pub fn is_degraded(&self, window: &Window) -> bool {
+        window.throughput.is_some_and(|it| it < self.throughput / DEGRADED)
     }
 
     /// Whether the throughput is far too low, or is too low because many clients are held up.
@@ -120,6 +148,8 @@ impl Norm {
     pub fn is_abnormal(&self, window: &Window) -> bool {
         self.fails(window)
             || self.fails_unusually(window)
+            || self.is_stale(window)
+            || self.is_degraded(window)
             || self.is_slow(window)
             || self.has_backlog(window)
     }

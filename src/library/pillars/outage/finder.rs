@@ -53,11 +53,12 @@ pub trait FindOutage {
     ///    that the system [rules out](System::without).
     /// 3. If the system has not recovered from a fault, the search watches it for longer, and repeats the
     ///    run with fresh seeds. It reports an outage if the backlog keeps growing in these runs. It also
-    ///    reports one if requests still fail at their end, or if the throughput is still low, unless the
-    ///    backlog is shrinking. That is only a slow recovery.
+    ///    reports one if requests still fail at their end, if far more responses are stale than usual, or if
+    ///    the throughput is still low, unless the backlog is shrinking. That is only a slow recovery. If an
+    ///    unusual timer is still pending, the search first waits until it has fired.
     /// 4. It shortens the fault, to find the [threshold](OutageSearch::threshold).
     /// 5. It compares the work before the fault with the work during the outage, and says which node is
-    ///    saturated, and by what. It then tests the causes that it can remove. It repeats the runs without
+    ///    saturated and by what, or which work has dried up. It then tests the causes that it can remove. It repeats the runs without
     ///    the clients' retries, without their failover, and with a node that keeps its memory instead of
     ///    crashing.
     ///
@@ -66,12 +67,16 @@ pub trait FindOutage {
     /// third, or if it has fallen at all and three times as many clients are waiting. If some node has
     /// no client, it must fall by two thirds instead of one, because a new leader may be farther away.
     ///
+    /// A system that is not down may still be worse than before: its throughput is lower than in any period
+    /// without a fault, its queues or latencies stay high, or a periodic timer has stopped. It then gets a
+    /// question mark.
+    ///
     /// The lengths of the faults and of the runs follow from the scenario's timeout, retries and rate,
     /// and from the system's timers. The scenario's `until` and `seed` are not used. To choose the lengths
     /// yourself, use [`FindOutage::outage_finder`]. The same seed gives the same result.
     ///
-    /// A run in which a node panics cannot be judged, and the result says so. The search checks neither
-    /// linearizability, nor the system's invariants, nor the actors' own `properties`; that is the job of `fuzz`.
+    /// A run in which a node panics cannot be judged, and the result says so. Apart from counting
+    /// stale reads, the search checks neither linearizability, nor the system's invariants, nor the actors' own `properties`; that is the job of `fuzz`.
     ///
     /// # Panics
     /// If the scenario has faults, changes of load or another number of nodes, or if the system has no clients.

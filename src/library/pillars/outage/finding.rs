@@ -14,7 +14,7 @@ use pillars_core::number::short;
 #[derive(Clone)]
 pub enum Finding {
     Outage(Box<Outage>),
-    Recovers(Tried),
+    Recovers(Box<Tried>),
     /// The scenario is unhealthy without any fault, for the reason in this sentence. If it is down from the start, it
     /// may only need a warm-up.
     Unhealthy {
@@ -42,14 +42,20 @@ impl Confirmed {
     pub fn watch(&self) -> f64 {
         self.down.iter().map(|it| it.watch).fold(f64::INFINITY, f64::min)
     }
+
+    /// The time for which the watch was put off, until a timer was due.
+    pub fn delay(&self) -> f64 {
+        self.down.iter().map(|it| it.horizon() - it.watch).fold(0.0, f64::max)
+    }
 }
 
 #[derive(Clone)]
 pub struct Outage {
     pub confirmed: Confirmed,
     pub threshold: Option<f64>,
-    /// The share of the requests that fail without a fault, and the answered requests per millisecond.
+    /// The shares of failures and of stale responses without a fault, and the answered requests per millisecond.
     pub usually_failing: f64,
+    pub usual_staleness: f64,
     pub usual_throughput: f64,
     /// The scenario with the fault.
     pub scenario: Scenario,
@@ -61,14 +67,14 @@ impl Outage {
         format!(
             "After {}, the system does not recover within {}.",
             self.confirmed.fault.clause(subject),
-            time(self.confirmed.watch())
+            time(self.confirmed.watch() + self.confirmed.delay())
         )
     }
 
     pub fn details(&self) -> Vec<String> {
         let Confirmed { down, runs, trend, .. } = &self.confirmed;
         let backlog = match trend {
-            _ if !down.iter().any(|it| it.has_backlog) => "No backlog explains the failures",
+            _ if !down.iter().any(|it| it.has_backlog) => "No backlog explains this",
             Trend::Growing => "The backlog keeps growing",
             _ => "The backlog is not shrinking",
         };
@@ -78,6 +84,15 @@ impl Outage {
             down.len(),
             self.symptom()
         )];
+        let awaited = down.iter().find_map(|it| it.awaited.as_ref());
+        details.extend(awaited.map(|(name, due)| {
+            format!(
+                "The timer “{name}” is due {} after the fault, so the search has waited for it.",
+                time(*due)
+            )
+        }));
+        let stopped = down.iter().find_map(|it| it.stopped.as_ref());
+        details.extend(stopped.map(|name| format!("The timer “{name}” has stopped firing.")));
         details.extend(self.diagnosis.paragraphs.iter().cloned());
         details.extend(self.threshold.map(|threshold| {
             format!(
@@ -99,16 +114,13 @@ impl Outage {
                 percent(self.usually_failing)
             );
         }
-        if !down.iter().any(|it| it.is_slow) {
-            return "requests are still answered".to_owned();
+        if down.iter().any(|it| it.is_stale) {
+            return staleness(down, self.usual_staleness);
         }
-        let throughput =
-            down.iter().filter_map(|it| it.last.throughput).sum::<f64>() / down.len() as f64;
-        format!(
-            "the throughput is {} requests a second, compared with {} without the fault",
-            short(1000.0 * throughput, 3),
-            short(1000.0 * self.usual_throughput, 3)
-        )
+        match down.iter().any(|it| it.is_slow) {
+            true => throughput(down, self.usual_throughput),
+            false => "requests are still answered".to_owned(),
+        }
     }
 
     /// Names the node or the kind of call that fails most, if the outage is partial.
@@ -128,13 +140,45 @@ impl Outage {
     }
 }
 
+fn staleness(runs: &[Ending], usual: f64) -> String {
+    let share = percent(Count::total(runs.iter().map(|it| &it.last)).staleness());
+    format!(
+        "{share} of the responses are stale, compared with {} without the fault",
+        percent(usual)
+    )
+}
+
+fn throughput(runs: &[Ending], usual: f64) -> String {
+    let throughput =
+        runs.iter().filter_map(|it| it.last.throughput).sum::<f64>() / runs.len() as f64;
+    let [throughput, usual] = [throughput, usual].map(|it| short(1000.0 * it, 3));
+    format!(
+        "the throughput is {throughput} requests a second, compared with {usual} without the fault"
+    )
+}
+
+/// What is still worse in runs that are not down, as a clause.
+pub fn remains(runs: &[Ending], usual_throughput: f64, usual_staleness: f64) -> String {
+    let is_slower = |it: &Ending| it.last.throughput.is_some_and(|it| it < usual_throughput);
+    let what = match runs.iter().find_map(|it| it.stopped.as_ref()) {
+        Some(name) => format!("the timer “{name}” has stopped firing"),
+        None if runs.iter().all(|it| it.is_stale) => staleness(runs, usual_staleness),
+        None if runs.iter().all(is_slower) => throughput(runs, usual_throughput),
+        None => "the queues or the latencies are higher than usual".to_owned(),
+    };
+    format!(
+        "requests are answered, but {} later the system is not as good as before: {what}",
+        time(runs[0].horizon())
+    )
+}
+
 /// A recovery that was not complete at the first look, from the least to the most remarkable.
-#[derive(Clone, Copy, Debug, PartialEq, PartialOrd)]
+#[derive(Clone, Debug, PartialEq, PartialOrd)]
 pub enum Slowness {
     /// The system was back to normal within the whole watch, but not within this time.
     Late(f64),
-    /// Requests are answered and no backlog grows, but the queues or the latencies stay high.
-    Slower,
+    /// It was normal after this time, at which the timer with this name was due.
+    Timer(f64, String),
     /// The backlog was still shrinking when the watch ended, and would be gone at about this time after the fault.
     Draining(f64),
 }
@@ -151,18 +195,21 @@ impl Slowness {
 pub struct Tried {
     pub faults: Vec<Fault>,
     pub durations: [f64; 4],
-    /// The longest time for which a run was watched, if it needed that.
+    /// The time for which each run was watched, and the longest time, if a run needed that.
+    pub glance: f64,
     pub watch: f64,
     pub slowest: Option<(Slowness, Fault)>,
 }
 
 impl Tried {
-    pub fn verdict(&self) -> String {
-        format!(
-            "No lasting outage was found after {} of up to {}.",
+    pub fn verdict(&self, subject: &dyn Subject) -> String {
+        let found = format!(
+            "No lasting outage was found after {} of up to {}, each watched for at least {}.",
             counted(self.faults.len() * self.durations.len(), "fault"),
-            time(self.durations[3])
-        )
+            time(self.durations[3]),
+            time(self.glance)
+        );
+        Vec::from_iter([found].into_iter().chain(self.slow_recovery(subject))).join(" ")
     }
 
     pub fn details(&self, subject: &dyn Subject) -> Vec<String> {
@@ -177,31 +224,30 @@ impl Tried {
             false => format!(" Its targets were {}.", targets.join("; ")),
         };
 
-        let tried = format!(
+        vec![format!(
             "The search tried {}, one at a time, with durations of {}.{struck} It watched the system for up to {} after each fault.",
             listed(&kinds),
             listed(&self.durations.map(time)),
             time(self.watch)
-        );
-        self.slow_recovery(subject).into_iter().chain([tried]).collect()
+        )]
     }
 
     fn slow_recovery(&self, subject: &dyn Subject) -> Option<String> {
         let (slowness, fault) = self.slowest.as_ref()?;
         let (fault, watch) = (fault.clause(subject), time(self.watch));
-        Some(match *slowness {
+        Some(match slowness {
             Slowness::Late(more_than) => format!(
                 "Recovery can be slow: after {fault}, the system needs more than {}.",
-                time(more_than)
+                time(*more_than)
             ),
-            Slowness::Slower => format!(
-                "After {fault}, requests are answered again, but the queues or the latencies are still higher than \
-                 usual {watch} later."
+            Slowness::Timer(due, name) => format!(
+                "Recovery can be slow: after {fault}, it is complete only when the timer “{name}” has fired, about {} later.",
+                time(*due)
             ),
             Slowness::Draining(needed) => format!(
                 "Recovery can be slow: after {fault}, the system has not recovered within {watch}. But its backlog \
                  is shrinking, and at that pace it needs about {} in all.",
-                time(two_digits(needed))
+                time(two_digits(*needed))
             ),
         })
     }

@@ -14,6 +14,7 @@ mod saturation;
 mod scales;
 mod search;
 mod subject;
+mod timers;
 mod trend;
 mod windows;
 mod words;

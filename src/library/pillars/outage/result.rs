@@ -18,8 +18,8 @@ use std::sync::Arc;
 /// | sign | meaning | the claim that holds |
 /// |---|---|---|
 /// | ✗ | after some fault, the system does not recover within the time for which it was watched | `claim("…", search.found())` |
-/// | ✓ | after each fault that was tried, the system has recovered, or its backlog is shrinking | `claim("…", &search)` |
-/// | ? | the scenario is [unhealthy](OutageSearch::is_unhealthy) without any fault, or the runs could not be judged | neither |
+/// | ✓ | after each fault that was tried, the system is as good as before, or its backlog is shrinking. The verdict says if a recovery is slow | `claim("…", &search)` |
+/// | ? | the scenario is [unhealthy](OutageSearch::is_unhealthy) without any fault, the system answers again but stays worse than before, or the runs could not be judged | neither |
 ///
 /// A tick is evidence, and not a proof. The search tries one fault at a time, at one moment, and with few seeds.
 #[derive(Clone)]
@@ -58,7 +58,7 @@ impl OutageSearch {
     pub fn verdict(&self) -> String {
         match &self.finding {
             Finding::Outage(outage) => outage.verdict(&*self.subject),
-            Finding::Recovers(tried) => tried.verdict(),
+            Finding::Recovers(tried) => tried.verdict(&*self.subject),
             Finding::Unhealthy { sentence, .. } | Finding::Undecided(sentence) => sentence.clone(),
         }
     }

@@ -7,7 +7,7 @@ use crate::experiment::OverTime;
 use crate::experiment::over_time::{Kind, Load};
 use pillars_core::number::short;
 use pillars_core::traffic::{Occupancy, Traffic};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// A saturated node or disk is busy for at least this share of the time.
@@ -105,7 +105,12 @@ impl<'a> Comparison<'a> {
                 Some(change) => format!(
                     "No node is saturated. The largest change in the work is that {change}."
                 ),
-                None => "No node is saturated, and no kind of message stands out.".to_owned(),
+                None => match self.stopped_work() {
+                    Some(stopped) => {
+                        format!("No node is saturated, but some work has dried up: {stopped}.")
+                    }
+                    None => "No node is saturated, and no kind of message stands out.".to_owned(),
+                },
             },
         }
     }
@@ -210,11 +215,35 @@ impl<'a> Comparison<'a> {
         ))
     }
 
-    /// Whether a rate has risen by more than the noise of two Poisson counts with the same rate.
+    /// The kinds of message that have become strikingly rare at all nodes together, as a clause.
+    fn stopped_work(&self) -> Option<String> {
+        let kinds = BTreeSet::from_iter(self.late.keys().map(|(_, kind)| kind));
+        let has_stopped = |kind: &&Kind| {
+            let (before, late) = self.sum(|_, it| it == *kind);
+            matches!(kind, Kind::Message(_))
+                && before.rate > STRIKING * late.rate
+                && self.differ(before, late)
+        };
+        let kinds = Vec::from_iter(kinds.into_iter().filter(has_stopped).take(MOST_KINDS));
+        let (before, late) = self.sum(|_, kind| kinds.contains(&kind));
+        (!kinds.is_empty()).then(|| {
+            let [now, then] = [late.rate, before.rate].map(rate);
+            format!(
+                "the nodes received {then} {} a second before the fault, and now receive {now}",
+                jobs(&kinds)
+            )
+        })
+    }
+
     fn is_more_frequent(&self, before: Load, late: Load) -> bool {
+        late.rate > before.rate && self.differ(before, late)
+    }
+
+    /// Whether a rate has changed by more than the noise of two Poisson counts with the same rate.
+    fn differ(&self, before: Load, late: Load) -> bool {
         let (earlier, later) = self.seconds;
         let pooled = (before.rate * earlier + late.rate * later) / (earlier + later);
-        late.rate - before.rate > DEVIATIONS * (pooled / earlier + pooled / later).sqrt()
+        (late.rate - before.rate).abs() > DEVIATIONS * (pooled / earlier + pooled / later).sqrt()
     }
 
     /// The selected jobs together, before the fault and late in the outage.

@@ -2,7 +2,7 @@
 
 use super::baseline::tips_over;
 use super::faults::{Fault, candidates};
-use super::finding::{Confirmed, Finding, Outage, Slowness, Tried};
+use super::finding::{Confirmed, Finding, Outage, Slowness, Tried, remains};
 use super::investigation::diagnose;
 use super::runner::{Baseline, RUNS, Runner, fails_at_once, seed_of};
 use super::scales::{Limits, Scales, two_digits};
@@ -157,9 +157,10 @@ impl Search<'_> {
             }
         }
 
-        let Self { slowest, watch, doubt, .. } = self;
+        let Self { slowest, watch, doubt, runner, .. } = self;
+        let glance = runner.scales.glance.min(watch);
         doubt.map_or(
-            Finding::Recovers(Tried { faults, durations, watch, slowest }),
+            Finding::Recovers(Box::new(Tried { faults, durations, glance, watch, slowest })),
             Finding::Undecided,
         )
     }
@@ -176,7 +177,9 @@ impl Search<'_> {
             let mut abnormal = vec![];
             for (run, glance) in glances.iter().cloned().enumerate() {
                 match glance {
-                    Ok(glance) if glance.abnormal == 0 => {}
+                    Ok(glance) if glance.abnormal == 0 && glance.stopped.is_none() => {
+                        self.note_timer(&glance, fault);
+                    }
                     Ok(glance) => abnormal.push(Suspect { fault: fault.clone(), run, glance }),
                     Err(stop) => self.note_stop(fault, &stop),
                 }
@@ -184,7 +187,8 @@ impl Search<'_> {
             let least_drained =
                 |a: &Suspect, b: &Suspect| a.glance.shrinkage.total_cmp(&b.glance.shrinkage);
             abnormal.sort_by(|a, b| {
-                b.glance.is_down().cmp(&a.glance.is_down()).then(least_drained(a, b))
+                let rank = |it: &Suspect| (it.glance.is_down(), it.glance.is_worse());
+                rank(b).cmp(&rank(a)).then(least_drained(a, b))
             });
             suspects.extend(abnormal.into_iter().next());
         }
@@ -203,12 +207,35 @@ impl Search<'_> {
         // One abnormal quarter may be chance, and is not worth a remark.
         if ending.abnormal > 1 && ending.is_clearly_draining() {
             self.note_slowness(Slowness::draining(ending.shrinkage, ending.watch), fault);
-        } else if ending.abnormal > 1 {
-            self.note_slowness(Slowness::Slower, fault);
+        } else if ending.is_worse() {
+            self.note_remains(fault);
         } else if glance.abnormal > 1 {
             self.note_slowness(Slowness::Late(two_digits(0.75 * glance.watch)), fault);
         }
+        self.note_timer(&ending, fault);
         None
+    }
+
+    /// Withholds the tick if runs with fresh seeds are not as good as before either.
+    fn note_remains(&mut self, fault: &Fault) {
+        if self.doubt.is_some() {
+            return;
+        }
+        let mut worse = self.endings(fault, CONFIRMING, self.watch);
+        worse.retain(|it| it.is_worse() && !it.is_clearly_draining());
+        if worse.len() >= 2 {
+            self.note_doubt(
+                fault,
+                &remains(&worse, self.baseline.throughput, self.baseline.staleness),
+            );
+        }
+    }
+
+    /// Notes that a run has been judged only after a timer.
+    fn note_timer(&mut self, ending: &Ending, fault: &Fault) {
+        if let Some((name, due)) = ending.awaited.clone() {
+            self.note_slowness(Slowness::Timer(two_digits(due), name), fault);
+        }
     }
 
     /// Repeats a fault with fresh seeds, and returns the runs if they show a lasting outage.
@@ -231,7 +258,7 @@ impl Search<'_> {
                 let shrinkage = repeated.down.iter().map(|it| it.shrinkage).sum::<f64>() / down as f64;
                 self.note_slowness(Slowness::draining(shrinkage, repeated.watch()), fault);
             }
-            Trend::Unclear if is_harmless(&repeated) => self.note_slowness(Slowness::Slower, fault),
+            Trend::Unclear if is_harmless(&repeated) => self.note_remains(fault),
             Trend::Unclear if down < 2 => self.note_doubt(
                 fault,
                 &format!(
@@ -290,19 +317,23 @@ impl Search<'_> {
         // A system that tips over only now and then may have got through the baseline by luck.
         let down = &confirmed.down;
         let controls = in_parallel(down.len(), |at| runner.undisturbed(down[at].seed));
-        let tipped = controls.iter().flatten().filter(|(_, long)| baseline.is_down(long)).count();
+        let tipped =
+            controls.iter().flatten().filter(|(_, long, _)| baseline.is_down(long)).count();
         if tipped > 0 {
             let sentence = tips_over(tipped, RUNS + down.len(), runner.scales.watch);
             return Finding::Unhealthy { sentence, starts_down: false };
         }
 
-        let scenario =
-            runner.disturbed(&confirmed.fault, runner.scales.glance.min(confirmed.watch()));
+        let scenario = runner.disturbed(
+            &confirmed.fault,
+            runner.scales.glance.min(confirmed.watch()) + confirmed.delay(),
+        );
         let diagnosis = diagnose(runner, baseline, &confirmed);
         Finding::Outage(Box::new(Outage {
             confirmed,
             threshold,
             usually_failing: baseline.failing,
+            usual_staleness: baseline.staleness,
             usual_throughput: baseline.throughput,
             scenario,
             diagnosis,

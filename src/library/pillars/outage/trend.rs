@@ -21,6 +21,10 @@ pub struct Ending {
     /// The seed of the run, and how long it was watched after the fault.
     pub seed: u64,
     pub watch: f64,
+    /// The timer for which the watch has waited, and the time from the end of the fault until it was due.
+    pub awaited: Option<(String, f64)>,
+    /// A periodic timer that no longer fires.
+    pub stopped: Option<String>,
     /// The last quarter of the watch.
     pub last: Window,
     /// For how many quarters the run has been abnormal, counted back from its end.
@@ -28,6 +32,8 @@ pub struct Ending {
     /// Whether requests still fail, and whether the throughput is still low, and not just by chance.
     pub is_failing: bool,
     pub is_slow: bool,
+    /// Whether far more responses stay stale than without a fault.
+    pub is_stale: bool,
     pub has_backlog: bool,
     /// Whether it has a backlog that has grown in each quarter. In a single run, that may be chance.
     pub is_growing: bool,
@@ -46,24 +52,31 @@ impl Ending {
             }
             _ => None,
         };
-        let lost = |before: f64, after: f64| (1.0 - after / before.max(1e-9)).max(-1.0);
+        let lost = |before: f64, after: f64| ((before - after) / before.max(1e-9)).max(-1.0);
+        let bad = |it: &Window| match norm.is_stale(last) && !norm.fails(last) {
+            true => it.all.staleness(),
+            false => it.all.failing(),
+        };
         let shrinkage = match backlog {
             Some([before, _, after]) => lost(before, after),
-            // Without a backlog only the failures can show a recovery. They are noisy, so only a steep fall counts.
-            None => Some(lost(second.all.failing(), last.all.failing()))
-                .filter(|it| *it > 2.0 * CLEARLY)
-                .unwrap_or(0.0),
+            // Without a backlog only the bad responses can show a recovery. They are noisy, so only a steep fall counts.
+            None => {
+                Some(lost(bad(second), bad(last))).filter(|it| *it > 2.0 * CLEARLY).unwrap_or(0.0)
+            }
         };
 
         let lasts = |is: fn(&Norm, &Window) -> bool| quarters[1..].iter().all(|it| is(norm, it));
         Self {
             seed,
             watch,
+            awaited: None,
+            stopped: None,
             last: last.clone(),
             abnormal: quarters.iter().rev().take_while(|it| norm.is_abnormal(it)).count(),
             is_failing: norm.fails(last) && (norm.fails(third) || norm.has_backlog(last))
                 || lasts(Norm::fails_unusually),
             is_slow: lasts(Norm::is_slow),
+            is_stale: lasts(Norm::is_stale),
             has_backlog: norm.has_backlog(last),
             is_growing: backlog.is_some_and(|it| it.is_sorted_by(|before, after| before < after)),
             shrinkage,
@@ -72,7 +85,17 @@ impl Ending {
 
     /// Whether the clients still suffer from the fault.
     pub const fn is_down(&self) -> bool {
-        self.is_failing || self.is_slow
+        self.is_failing || self.is_slow || self.is_stale
+    }
+
+    /// Whether the system is still not as good as before, and not just by chance.
+    pub const fn is_worse(&self) -> bool {
+        self.abnormal > 2 || self.stopped.is_some()
+    }
+
+    /// The time from the end of the fault to the end of the watch.
+    pub fn horizon(&self) -> f64 {
+        self.watch + self.awaited.as_ref().map_or(0.0, |(_, due)| *due)
     }
 
     pub fn is_clearly_draining(&self) -> bool {

@@ -1,15 +1,16 @@
 //! A run, reduced to what the clients and the queues show in each of some periods.
 
 use crate::tools::actor::Probe;
-use pillars_core::traffic::{Attempt, Traffic};
+use pillars_core::traffic::{Attempt, Fate, Traffic};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// Some requests, and how many of them have failed.
+/// Some requests, and how many of them have failed, or have got a stale response.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Count {
     pub requests: usize,
     pub failed: usize,
+    pub stale: usize,
 }
 
 impl Count {
@@ -17,12 +18,21 @@ impl Count {
         self.failed as f64 / self.requests.max(1) as f64
     }
 
+    /// The share of the responses that are stale.
+    pub fn staleness(self) -> f64 {
+        self.stale as f64 / self.answered().max(1) as f64
+    }
+
     pub const fn answered(self) -> usize {
         self.requests - self.failed
     }
 
     pub const fn plus(self, other: Self) -> Self {
-        Self { requests: self.requests + other.requests, failed: self.failed + other.failed }
+        Self {
+            requests: self.requests + other.requests,
+            failed: self.failed + other.failed,
+            stale: self.stale + other.stale,
+        }
     }
 
     pub fn total<'a>(windows: impl IntoIterator<Item = &'a Window>) -> Self {
@@ -74,9 +84,10 @@ pub fn windows(probe: &Probe, period: Range<f64>, count: usize, patience: f64) -
     let mut counts = vec![vec![Count::default(); traffic.nodes + traffic.calls.len()]; count];
     for request in traffic.attempts.iter().filter(|it| it.fate.is_some()) {
         let failed = usize::from(request.latency().is_none_or(|it| it > patience));
+        let stale = usize::from(failed == 0 && request.fate == Some(Fate::Stale));
         for at in times_of(request, traffic, patience).filter_map(index) {
             for group in [request.first_node, traffic.nodes + request.call] {
-                counts[at][group] = counts[at][group].plus(Count { requests: 1, failed });
+                counts[at][group] = counts[at][group].plus(Count { requests: 1, failed, stale });
             }
         }
     }

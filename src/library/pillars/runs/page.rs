@@ -120,10 +120,12 @@ impl Page {
         let printed = |text: &str| -> Vec<String> {
             text.lines().map(|line| format!("│ {}", cut(line, LINE))).collect()
         };
-        // A step, and then what it has printed.
+        // A step, and then what else it has done and printed.
         let lines = |at: usize| {
             let sign = if cycle.contains(&at) { "↻ " } else { "" };
-            [vec![format!("{sign}{}", cut(&steps[at], LINE))], printed(&run.printed()[at])].concat()
+            let remarks = run.remarks()[at].iter().map(|it| cut(it, LINE)).collect();
+            [vec![format!("{sign}{}", cut(&steps[at], LINE))], remarks, printed(&run.printed()[at])]
+                .concat()
         };
         let left_out = |count: usize| {
             (count > 0).then(|| {

@@ -111,7 +111,7 @@ fn each_step_has_a_sentence() {
     let told = [
         "Node 1 receives “Ask 1” from node 0, changes to “term: 1” and sends “Vote 1” to node 0.",
         "Node 0 receives “Vote 1” from node 1 and changes to “leads: true”.",
-        "Node 1 crashes.",
+        "Node 1 crashes before “1” is on the disk.",
         "Node 1 restarts and changes to “term: 0”.",
     ];
     assert_eq!(sentences(&film)[2..6], told);

@@ -11,10 +11,12 @@ pub fn marked(sign: Sign, text: &str) -> String {
     format!("{} {}", sign.mark(), cut(text, VERDICT))
 }
 
-/// A verdict in a green, red or amber box.
+/// A verdict in a green, red or amber box. One about a goal is violet or grey.
 pub fn banner(sign: Sign, text: &str) -> String {
     let tint = match sign {
         Sign::Held => "56,160,70",
+        Sign::Reached => "123,104,217",
+        Sign::OutOfReach => "128,128,128",
         Sign::Broken => "229,57,53",
         _ => "230,145,0",
     };

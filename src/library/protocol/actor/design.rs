@@ -135,15 +135,35 @@ impl Design {
         Some((name, format!("the invariant does not hold for {}", self.described(states))))
     }
 
+    /// Whether some guarantee is about the nodes' fields, and so must hold between any two handlers.
+    pub fn watches_fields(&self) -> bool {
+        !(self.invariants.is_empty() && self.step_invariants.is_empty() && self.monitor.is_empty())
+    }
+
+    /// The guarantee that the nodes violate while one of them has yet to handle a message from itself. The invariants
+    /// count only if all nodes have started.
+    pub fn broken_before(
+        &self,
+        (node, message): (usize, &Value),
+        states: &States,
+        monitor: &mut Monitor,
+        has_started: bool,
+    ) -> Option<Breach> {
+        let broken = || has_started.then(|| self.broken_invariant(states))?;
+        let (name, what) = monitor.breach(node, states).or_else(broken)?;
+        let (who, message) = (self.roles.name(node), cut(message.line()));
+        Some((name, format!("{what}, before {who} handles its own message {message}")))
+    }
+
+    /// A copy of a node's memory, if step invariants need it to judge the handler of a message from itself.
+    pub fn before_own(&self, node: &Node) -> Option<Box<dyn Program>> {
+        (!self.step_invariants.is_empty()).then(|| node.program.copy())
+    }
+
     /// A copy of a node's memory, if step invariants need it to judge the handler of this event.
     pub fn before_step(&self, node: &Node, event: &Event) -> Option<Box<dyn Program>> {
-        let has_handler = match event {
-            Event::Start => false,
-            Event::Synced => node.awaits_sync(),
-            _ => true,
-        };
-        let is_judged = has_handler && !self.step_invariants.is_empty();
-        is_judged.then(|| node.program.copy())
+        let has_handler = !matches!(event, Event::Start | Event::Synced);
+        has_handler.then(|| self.before_own(node))?
     }
 
     /// The step invariant that a handler has broken. One that changes nothing breaks none.

@@ -114,6 +114,7 @@ pub trait Actor: Payload {
 
     /// What a message from another node costs, as a multiple of the scenario's service time; by default 1.
     /// A message that costs 0, such as a health check, passes the queue. The node is asked when it arrives.
+    /// A node's message to itself takes no time, so a result has a warning if its factor is neither 0 nor 1.
     fn service_factor(&self, _message: &Self::Message) -> f64 {
         1.0
     }

@@ -98,21 +98,13 @@ pub(crate) struct Io<'a> {
     pub effects: &'a mut VecDeque<Effect>,
     pub timers: &'a mut Vec<Timer>,
     pub outputs: &'a mut Vec<Output>,
-    /// The number of things that the handlers of this step have done.
-    pub done: &'a mut usize,
 }
 
 impl Io<'_> {
-    /// The same outputs, borrowed for a shorter time.
-    pub fn again(&mut self) -> Io<'_> {
-        let Self { node, roles, around, records, effects, timers, outputs, done } = self;
-        Io { node: *node, roles, around, records: *records, effects, timers, outputs, done }
-    }
-
     fn count(&mut self) {
-        *self.done += 1;
+        self.around.done += 1;
         assert!(
-            *self.done <= MOST,
+            self.around.done <= MOST,
             "a handler sends, writes or sets timers without end: 100,000 times in one step"
         );
     }

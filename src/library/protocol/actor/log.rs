@@ -3,7 +3,11 @@
 use crate::encoding::Data;
 use std::fmt::{self, Debug};
 use std::hash::{DefaultHasher, Hasher as _};
-use std::ops::{Deref, DerefMut};
+use std::ops::{Deref, DerefMut, Index, IndexMut};
+use std::slice::SliceIndex;
+
+/// The most entries that one `push` hashes. It thus takes constant time, and still catches up after a change.
+const HASHED: usize = 8;
 
 /// A `Vec` for the log of a replica, with one more method: `prefix`, whose results are compared in constant time.
 ///
@@ -21,8 +25,9 @@ use std::ops::{Deref, DerefMut};
 ///
 /// Beside each entry, the log keeps a hash of that entry and of the hash before it, as git does for its commits. Two
 /// different prefixes have the same hash with a probability of about 1 in 10¹⁹. The methods `push`, `extend`, `pop` and
-/// `truncate` keep the hashes up to date. Any other change, such as `log[0] = entry`, discards them, and prefixes are then
-/// compared entry by entry until the next `push`.
+/// `truncate` keep the hashes up to date. After `log[i] = entry`, the hashes from `i` on are discarded, and after any other
+/// change all of them. Each `push` then restores a few, and prefixes without a hash are compared entry by entry. So are those
+/// with different hashes, because equal values such as `0.0` and `-0.0` may be stored differently.
 #[derive(Clone)]
 pub struct Log<T> {
     entries: Vec<T>,
@@ -56,6 +61,12 @@ impl<T> Log<T> {
         self.hashes.truncate(count);
     }
 
+    /// The last entry, to change it.
+    pub fn last_mut(&mut self) -> Option<&mut T> {
+        self.hashes.truncate(self.entries.len().saturating_sub(1));
+        self.entries.last_mut()
+    }
+
     /// Removes the last entry, and returns it.
     pub fn pop(&mut self) -> Option<T> {
         let last = self.entries.pop();
@@ -68,12 +79,12 @@ impl<T: Data> Log<T> {
     /// Appends an entry.
     pub fn push(&mut self, entry: T) {
         self.entries.push(entry);
-        self.hash_the_rest();
+        self.hash_more(HASHED);
     }
 
-    fn hash_the_rest(&mut self) {
+    fn hash_more(&mut self, most: usize) {
         let mut bytes = Vec::with_capacity(64);
-        while let Some(entry) = self.entries.get(self.hashes.len()) {
+        for entry in self.entries[self.hashes.len()..].iter().take(most) {
             bytes.clear();
             entry.write(&mut bytes);
             append_hash(&mut self.hashes, &bytes);
@@ -92,10 +103,10 @@ fn append_hash(hashes: &mut Vec<u64>, entry: &[u8]) {
 
 impl<T: PartialEq> PartialEq for Prefix<'_, T> {
     fn eq(&self, other: &Self) -> bool {
-        match (self.hash, other.hash) {
-            (Some(one), Some(other)) => one == other,
-            _ => self.entries == other.entries,
-        }
+        // Two logs that differ mostly do so at their ends.
+        self.hash.is_some() && self.hash == other.hash
+            || self.entries.len() == other.entries.len()
+                && self.entries.iter().rev().eq(other.entries.iter().rev())
     }
 }
 
@@ -120,10 +131,37 @@ impl<T> DerefMut for Log<T> {
     }
 }
 
+impl<T, I: SliceIndex<[T]>> Index<I> for Log<T> {
+    type Output = I::Output;
+
+    #[track_caller]
+    fn index(&self, index: I) -> &I::Output {
+        &self.entries[index]
+    }
+}
+
+impl<T, I: SliceIndex<[T]>> IndexMut<I> for Log<T> {
+    #[track_caller]
+    fn index_mut(&mut self, index: I) -> &mut I::Output {
+        // The index may be a number or any kind of range, so only its address tells where the part begins.
+        let first = self.entries.as_ptr().addr();
+        let part = &mut self.entries[index];
+        let offset = std::ptr::from_mut(part).cast::<u8>().addr() - first;
+        self.hashes.truncate(offset.checked_div(size_of::<T>()).unwrap_or(0));
+        part
+    }
+}
+
+impl<T: Data> FromIterator<T> for Log<T> {
+    fn from_iter<Entries: IntoIterator<Item = T>>(entries: Entries) -> Self {
+        Vec::from_iter(entries).into()
+    }
+}
+
 impl<T: Data> From<Vec<T>> for Log<T> {
     fn from(entries: Vec<T>) -> Self {
         let mut log = Self { entries, hashes: vec![] };
-        log.hash_the_rest();
+        log.hash_more(usize::MAX);
         log
     }
 }
@@ -196,6 +234,22 @@ mod tests {
             }
         }
         assert!(equal > 100, "{equal}");
+    }
+
+    #[test]
+    fn equal_numbers_are_equal_however_they_are_stored() {
+        assert_eq!(Log::from_iter([0.0]), Log::from_iter([-0.0]));
+    }
+
+    #[test]
+    fn a_change_keeps_the_hashes_before_it_and_a_push_restores_only_a_few() {
+        let mut log = Log::from_iter(0..1000);
+        log[999] = 0;
+        log[990..].fill(0);
+        assert_eq!(log.hashes.len(), 990);
+        log.reverse();
+        log.push(1);
+        assert_eq!(log.hashes.len(), HASHED);
     }
 
     #[test]

@@ -95,6 +95,15 @@ impl Node {
 
     /// Runs the handler of an event, and those of the messages that the node sends to itself.
     pub(crate) fn run(&mut self, event: Event, around: &mut Surroundings, out: &mut Vec<Output>) {
+        self.begin(event, around, out);
+        while !around.own.is_empty() {
+            self.go_on(around, out);
+        }
+    }
+
+    /// Runs the first of these handlers. A checker looks at the node before it lets it [go on](Node::go_on).
+    pub(crate) fn begin(&mut self, event: Event, around: &mut Surroundings, out: &mut Vec<Output>) {
+        around.done = 0;
         let is_start = matches!(event, Event::Start);
         let cause = match event {
             Event::Start => Some(self.starts()),
@@ -117,8 +126,28 @@ impl Node {
                 None
             }
         };
+        if let Some(cause) = cause {
+            self.call(cause, is_start, around, out);
+        }
+    }
 
-        let mut io = Io {
+    /// Runs the handler of the next message that the node has sent to itself.
+    pub(crate) fn go_on(&mut self, around: &mut Surroundings, out: &mut Vec<Output>) {
+        if let Some(message) = around.own.pop_front() {
+            around.seen.handled |= Seen::kind(message.variant());
+            self.call(Cause::Message(self.number, message), false, around, out);
+        }
+    }
+
+    #[inline]
+    fn call(
+        &mut self,
+        cause: Cause,
+        is_start: bool,
+        around: &mut Surroundings,
+        out: &mut Vec<Output>,
+    ) {
+        let io = Io {
             node: self.number,
             roles: &self.roles,
             around,
@@ -126,16 +155,8 @@ impl Node {
             effects: &mut self.held,
             timers: &mut self.timers,
             outputs: out,
-            done: &mut 0,
         };
-        if let Some(cause) = cause {
-            self.program.handle(cause, io.again());
-        }
-        io.records = None;
-        while let Some(message) = io.around.own.pop_front() {
-            io.around.seen.handled |= Seen::kind(message.variant());
-            self.program.handle(Cause::Message(self.number, message), io.again());
-        }
+        self.program.handle(cause, io);
     }
 
     fn starts(&mut self) -> Cause {

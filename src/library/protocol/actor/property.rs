@@ -2,6 +2,7 @@
 
 use super::states::States;
 use std::any::{Any, TypeId};
+use std::fmt::{Debug, Write as _};
 
 /// A safety property that an actor declares in `Actor::properties`. Unlike an invariant it has a memory, so it can
 /// say that something never happens twice, or never changes, even across crashes.
@@ -36,8 +37,8 @@ use std::any::{Any, TypeId};
 /// assert_eq!(found.mistakes[0].property, "one leader in a term");
 /// ```
 ///
-/// Simulations, the fuzzer, replays and boards check properties. The model checker does not, and says so in its verdict:
-/// it merges runs that reach the same state, whatever their past.
+/// All tools check properties. The model checker keeps the memory as a part of each state, and tells two memories apart
+/// by their `Debug` texts. It leaves out steps that change nothing, so a property that notices those gets a question mark.
 pub struct Property<A> {
     name: &'static str,
     check: Box<dyn Check<A>>,
@@ -48,13 +49,12 @@ impl<A: 'static> Property<A> {
     ///
     /// After each step of a node, `check` gets the memory, the node's number, its new state, and the states of all
     /// nodes. If the property is violated, `check` returns an error that describes the contradiction.
-    pub fn new<Memory: Clone + Send + Sync + 'static>(
+    pub fn new<Memory: Clone + Debug + Send + Sync + 'static>(
         name: &'static str,
-        mut memory: Memory,
+        memory: Memory,
         check: fn(&mut Memory, usize, &A, &States) -> Result<(), String>,
     ) -> Self {
-        let check = move |node, actor: &A, all: &States| check(&mut memory, node, actor, all);
-        Self { name, check: Box::new(check) }
+        Self { name, check: Box::new(Remembering { memory, check }) }
     }
 }
 
@@ -65,18 +65,27 @@ pub(crate) type Breach = (&'static str, String);
 trait Check<A>: Send + Sync {
     fn check(&mut self, node: usize, actor: &A, all: &States) -> Result<(), String>;
     fn copy(&self) -> Box<dyn Check<A>>;
+    fn memory(&self) -> &dyn Debug;
 }
 
-impl<A, F> Check<A> for F
-where
-    F: FnMut(usize, &A, &States) -> Result<(), String> + Clone + Send + Sync + 'static,
+struct Remembering<Memory, A> {
+    memory: Memory,
+    check: fn(&mut Memory, usize, &A, &States) -> Result<(), String>,
+}
+
+impl<Memory: Clone + Debug + Send + Sync + 'static, A: 'static> Check<A>
+    for Remembering<Memory, A>
 {
     fn check(&mut self, node: usize, actor: &A, all: &States) -> Result<(), String> {
-        self(node, actor, all)
+        (self.check)(&mut self.memory, node, actor, all)
     }
 
     fn copy(&self) -> Box<dyn Check<A>> {
-        Box::new(self.clone())
+        Box::new(Self { memory: self.memory.clone(), check: self.check })
+    }
+
+    fn memory(&self) -> &dyn Debug {
+        &self.memory
     }
 }
 
@@ -85,6 +94,7 @@ trait Declared: Send + Sync {
     fn actor(&self) -> TypeId;
     fn breach(&mut self, node: usize, actor: &dyn Any, all: &States) -> Option<Breach>;
     fn copy(&self) -> Box<dyn Declared>;
+    fn write_memory(&self, text: &mut String);
 }
 
 impl<A: Any> Declared for Vec<Property<A>> {
@@ -100,6 +110,10 @@ impl<A: Any> Declared for Vec<Property<A>> {
     fn copy(&self) -> Box<dyn Declared> {
         let copy = |it: &Property<A>| Property { name: it.name, check: it.check.copy() };
         Box::new(self.iter().map(copy).collect::<Self>())
+    }
+
+    fn write_memory(&self, text: &mut String) {
+        self.iter().for_each(|it| _ = writeln!(text, "{:?}", it.check.memory()));
     }
 }
 
@@ -125,6 +139,13 @@ impl Monitor {
 
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// What the properties remember, as a text.
+    pub fn memory(&self) -> String {
+        let mut text = String::new();
+        self.0.iter().for_each(|it| it.write_memory(&mut text));
+        text
     }
 
     /// The property that is violated after a step of this node, if one is.

@@ -30,6 +30,8 @@ pub struct Surroundings {
     pub(crate) seen: Seen,
     /// The messages that the node has sent to itself in this step, and has yet to handle.
     pub(crate) own: VecDeque<Value>,
+    /// The number of things that the handlers of this step have done.
+    pub(crate) done: usize,
 }
 
 impl Surroundings {

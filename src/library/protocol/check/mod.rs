@@ -5,7 +5,7 @@ mod gaps;
 mod models;
 
 pub use actors::{Bounds, Coverage, ModelCheck, SearchEnd, StateSearch};
-pub(crate) use actors::{Stages, try_superseding};
+pub(crate) use actors::{Sample, Sampled, Stages, try_superseding};
 pub use models::rule_search;
 pub use models::{
     Condition, Demand, Explored, Finding, Found, Happening, Model, ModelChecker, Path, PathOf,

@@ -37,6 +37,9 @@ pub(crate) trait Nodes: Logs {
     /// Writes as much of that text as `out` takes, and returns a hash of the whole message.
     fn identify(&self, message: u32, out: &mut dyn fmt::Write) -> u64;
 
+    /// Whether the messages are the variants of an enum.
+    fn has_variants(&self) -> bool;
+
     /// A number for the variant of a message in flight, by which the fuzzer tells votes from heartbeats.
     fn kind(&self, message: u32) -> u64;
 

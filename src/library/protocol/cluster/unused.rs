@@ -149,6 +149,21 @@ impl Scenario {
         }
     }
 
+    /// Whether a message takes time at this node.
+    pub(crate) fn has_service(&self, node: usize) -> bool {
+        self.supply.service(node, false).is_some()
+    }
+
+    /// Raises a doubt if a node has given a cost to a message that it has sent to itself.
+    pub(crate) fn check_own_costs(&self, has_own_cost: bool) {
+        if has_own_cost && !self.origin.is_generated {
+            unused(
+                "`service_factor` has no effect on a message that a node sends to itself, so that work takes no time; \
+                 let another node send the message, or give it the factor 0.",
+            );
+        }
+    }
+
     /// Raises a doubt if the scenario describes disks that no node needs.
     pub(crate) fn check_disks(&self, is_all_stable: impl FnOnce() -> bool) {
         if self.origin.has_disk && !self.origin.is_generated && is_all_stable() {

@@ -6,7 +6,7 @@ use super::protocol::{Protocol as _, Subject};
 use super::report::{Lack, Mistake, Shown};
 use super::thinned::Thinned;
 use crate::actor::{Design, EVERY_CALL, Menu, Service, Value};
-use crate::check::{Stages, try_superseding};
+use crate::check::{Sample, Sampled, Stages, try_superseding};
 use crate::cluster::{Broken, FLOODS, KEPT, Kinds, RETURNS, Schedule, Setting, varied};
 use crate::guarantees::Consistency;
 use crate::replay::{Action, Ending, Replay, Starved, Step, Walked, Walks, World, flooding};
@@ -52,6 +52,18 @@ pub struct Fuzzed {
 }
 
 impl Fuzzed {
+    /// What `fuzz(1)` adds to a model check.
+    pub(crate) fn sample<O: Service>(design: &Arc<Design>) -> Sample {
+        let fuzzed = Self::of::<O>(design, 1);
+        let runs = fuzzed.tried.iter().map(|it| it.runs).sum::<usize>() + fuzzed.walks().0;
+        let broken = |it: &Mistake| Sampled::Broken(it.property.clone(), it.what.clone());
+        Sample {
+            sampled: fuzzed.mistakes.first().map_or(Sampled::Runs(runs), broken),
+            found: fuzzed.counterexample().filter(|run| !run.holds()),
+            doubt: fuzzed.doubt.clone(),
+        }
+    }
+
     pub(crate) fn of<O: Service>(design: &Arc<Design>, seed: u64) -> Self {
         // In a run, a node's panic would count as a bug of the protocol. The fuzzer fits its network to the timers.
         let setting = Setting { nodes: design.roles.nodes(), round_trip: 0.0 };

@@ -13,6 +13,10 @@
 pub enum Sign {
     /// It was checked, and has held: ✓.
     Held,
+    /// It is a goal, which may well be a bug, and a run reaches it: ⚑.
+    Reached,
+    /// It is a goal, and no run within the bounds reaches it: ⚐.
+    OutOfReach,
     /// It was not checked, or the check was empty: ?.
     Unchecked,
     /// A run breaks it: ✗.
@@ -24,6 +28,8 @@ impl Sign {
     pub const fn mark(self) -> char {
         match self {
             Self::Held => '✓',
+            Self::Reached => '⚑',
+            Self::OutOfReach => '⚐',
             Self::Unchecked => '?',
             Self::Broken => '✗',
         }
@@ -69,6 +75,16 @@ impl Judgement {
         self.with(promise, Sign::Held, "")
     }
 
+    /// Adds a goal that a run reaches.
+    pub fn reached(self, goal: &str) -> Self {
+        self.with(goal, Sign::Reached, "")
+    }
+
+    /// Adds a goal that a complete search has not reached.
+    pub fn out_of_reach(self, goal: &str) -> Self {
+        self.with(goal, Sign::OutOfReach, "")
+    }
+
     /// Adds a guarantee that was not checked, and a clause that says why.
     pub fn unchecked(self, promise: &str, why: &str) -> Self {
         self.with(promise, Sign::Unchecked, why)
@@ -100,9 +116,9 @@ impl Judgement {
         self.0.iter().map(|it| it.sign).max().unwrap_or(Sign::Unchecked)
     }
 
-    /// Whether the sign is a tick.
+    /// Whether the sign is a tick, or the flag of a goal that is reached.
     pub fn holds(&self) -> bool {
-        self.sign() == Sign::Held
+        self.sign() <= Sign::Reached
     }
 
     /// Why the sign is a question mark, if it is one.

@@ -8,10 +8,14 @@
 use super::Replay;
 use super::step::{Action, Step};
 use super::world::World;
+use pillars_core::doubt::{Cause, Doubt};
 use pillars_core::numbering::hash_of;
 
 /// The number of steps that may be replayed. A step that has not been tried by then counts as a cause.
-const EFFORT: usize = 50_000;
+const EFFORT: usize = 400_000;
+
+/// The run is kept after every so many steps, so that an attempt need not begin at the start.
+const STRIDE: usize = 32;
 
 /// What a step has done: a hash of its node's state and of the messages that it has sent, and whether a client has seen it.
 type Effect = (u64, bool);
@@ -20,21 +24,41 @@ impl Replay {
     /// The steps on which the violation depends, as indices into [`steps`](Replay::steps). Replayed
     /// alone, they violate the same guarantee. They include all faults and all that the clients have
     /// seen. The list is empty if the run violates no guarantee.
+    ///
+    /// In a run of more than about a thousand steps, the earliest may not be tested. They then count as
+    /// causes, and the result has a warning.
     pub fn causes(&self) -> Vec<usize> {
-        let Some(broken) = self.broken() else { return vec![] };
+        let (causes, untested) = self.tested_causes();
+        if untested > 0 {
+            let sentence = format!(
+                "The run is too long to test its first {untested} steps, so they all count as causes; shorten the run."
+            );
+            Doubt::new(Cause::Imprecise, sentence).raise();
+        }
+        causes
+    }
+
+    /// The causes, and the number of steps at the beginning that have not been tested.
+    #[doc(hidden)]
+    pub fn tested_causes(&self) -> (Vec<usize>, usize) {
+        let Some(broken) = self.broken() else { return (vec![], 0) };
         let steps = &self.steps[self.nodes.len().min(self.steps.len())..];
         let mut causes = Vec::from_iter(0..steps.len());
         // How a run goes on for ever depends on every message and timer that its steps leave behind.
         if self.is_endless() {
-            return causes;
+            return (causes, 0);
         }
 
         let start = || World::start(&self.design, &self.steps, false);
-        let mut whole = start();
-        let effects = Vec::from_iter(steps.iter().map(|step| whole.effect_of(step)));
-        let still_fails = |kept: &[usize]| {
-            let mut world = start();
-            kept.iter().all(|at| world.effect_of(&steps[*at]) == effects[*at])
+        let (mut whole, mut effects, mut kept_worlds) = (start(), vec![], vec![]);
+        for (at, step) in steps.iter().enumerate() {
+            kept_worlds.extend(at.is_multiple_of(STRIDE).then(|| whole.fork()));
+            effects.push(whole.effect_of(step));
+        }
+        // All steps before the one that is left out are still there.
+        let still_fails = |kept: &[usize], first: usize| {
+            let mut world = if first == 0 { start() } else { kept_worlds[first / STRIDE].fork() };
+            kept[first..].iter().all(|at| world.effect_of(&steps[*at]) == effects[*at])
                 && world.breach.as_ref().is_some_and(|(property, _)| *property == broken.property)
         };
 
@@ -46,16 +70,19 @@ impl Replay {
             if is_seen || is_received || steps[at].is_fault() {
                 continue;
             }
-            let Some(left) = effort.checked_sub(causes.len()) else { break };
+            let first = at - at % STRIDE;
+            let Some(left) = effort.checked_sub(causes.len() - first) else {
+                return (causes, at + 1);
+            };
             effort = left;
 
             pillars_core::interrupt::tick();
             let without = Vec::from_iter(causes.iter().copied().filter(|it| *it != at));
-            if still_fails(&without) {
+            if still_fails(&without, first) {
                 causes = without;
             }
         }
-        causes
+        (causes, 0)
     }
 }
 

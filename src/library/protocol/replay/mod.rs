@@ -70,6 +70,7 @@ pub struct Replay {
     pub(crate) steps: Vec<Step>,
     pub(crate) lines: Vec<String>,
     printed: Vec<String>,
+    remarks: Vec<Vec<String>>,
     pub(crate) nodes: Vec<Node>,
     pub(crate) ledger: Ledger,
     broken: Option<Broken>,
@@ -102,14 +103,23 @@ impl Replay {
             }
         }
         let mut world = World::unstarted(design, true);
-        let (mut taken, mut printed) = (vec![], vec![]);
+        let (mut taken, mut printed, mut remarks) = (vec![], vec![], vec![]);
         let mut take = |world: &mut World, step: &Step| {
             let line = world.line(step);
+            let lost = design.lost_writes(step, &world.nodes[step.node]);
             let is_taken = world.take(step);
             // A crash may have lost fewer writes than it was allowed to.
             let step = world.steps.last().filter(|_| is_taken);
             taken.extend(step.map(|it| if it.has_message() { line } else { it.text(design) }));
-            printed.extend(is_taken.then(|| std::mem::take(&mut world.traces).printed));
+            if is_taken {
+                let traces = std::mem::take(&mut world.traces);
+                let own =
+                    traces.own.iter().map(|it| format!("and receives from itself: {}", it.line()));
+                let lost =
+                    (!lost.is_empty()).then(|| format!("not on the disk: {}", lost.join(", ")));
+                remarks.push(own.chain(lost).collect());
+                printed.push(traces.printed);
+            }
             is_taken
         };
         for step in design.starts(&starts).iter().chain(steps) {
@@ -141,6 +151,7 @@ impl Replay {
             design: design.clone(),
             lines: lines.collect(),
             printed,
+            remarks,
             steps,
             nodes,
             ledger,
@@ -158,11 +169,11 @@ impl Replay {
         self.broken.is_none() && self.stopped.is_none()
     }
 
-    /// The sign of the run. It is a question mark if the run has violated no guarantee, but has not reached
-    /// the end of its schedule or its goal.
+    /// The sign of the run. It is a flag if the run has reached its goal, and a question mark if it has violated
+    /// no guarantee, but has not reached the end of its schedule or its goal.
     pub fn sign(&self) -> Sign {
         if self.reaches_goal() {
-            return Sign::Held;
+            return Sign::Reached;
         }
         let doubt = self.stopped().or(self.goal().map(|_| "the goal is not reached"));
         Judgement::of(self.broken().map(|it| it.property), doubt).sign()
@@ -302,6 +313,12 @@ impl Replay {
         &self.printed[self.nodes.len().min(self.printed.len())..]
     }
 
+    /// What each of the [`steps`](Replay::steps) does beyond its line: the messages that its node sends to itself,
+    /// and the writes that a crash loses.
+    pub fn remarks(&self) -> &[Vec<String>] {
+        &self.remarks[self.nodes.len().min(self.remarks.len())..]
+    }
+
     /// What the nodes have printed when they first started.
     pub fn printed_at_start(&self) -> String {
         self.printed.iter().take(self.nodes.len()).map(String::as_str).collect()
@@ -369,6 +386,7 @@ impl fmt::Display for Replay {
         print(f, &self.printed_at_start())?;
         for ((number, line), printed) in (1..).zip(self.steps()).zip(self.printed()) {
             write!(f, "\n{number:3}. {line}")?;
+            self.remarks()[number - 1].iter().try_for_each(|it| write!(f, "\n     {it}"))?;
             print(f, printed)?;
         }
         Ok(())

@@ -16,7 +16,7 @@ pub struct StepView {
     pub line: String,
     /// The number of the step that sent its message, if it has one.
     pub sent_in: Option<usize>,
-    /// What its handlers have done, in their order, such as "write 5", "sync" and "to node 1: Ack".
+    /// What its handlers have done, such as "to itself: Vote", "write 5", "sync" and "to node 1: Ack".
     pub effects: Vec<String>,
     /// What a crash has undone: the writes that were not synced, and the effects that waited for a sync.
     pub lost: Vec<String>,
@@ -63,6 +63,12 @@ impl Design {
         }
     }
 
+    /// The writes that a step is about to lose, if it is a crash.
+    pub(crate) fn lost_writes(&self, step: &Step, node: &Node) -> Vec<String> {
+        let lost = self.lost_in(step, node).into_iter();
+        lost.filter_map(|it| Some(it.strip_prefix("write ")?.to_owned())).collect()
+    }
+
     fn lost_in(&self, step: &Step, node: &Node) -> Vec<String> {
         let Action::Crash { loses } = step.action else { return vec![] };
         let writes = node.disk.unsynced[node.disk.unsynced.len().saturating_sub(loses)..].iter();
@@ -102,11 +108,12 @@ impl Design {
             }
             let traces = std::mem::take(&mut world.traces);
             let (node, is_whole) = (&world.nodes[step.node], at >= early || last[&step.node] == at);
+            let own = traces.own.iter().map(|it| format!("to itself: {it:?}"));
             let view = StepView {
                 number: world.number,
                 line: line.clone(),
                 sent_in: step.sent_in,
-                effects: traces.effects.iter().map(|it| self.effect_text(it)).collect(),
+                effects: own.chain(traces.effects.iter().map(|it| self.effect_text(it))).collect(),
                 lost,
                 printed: traces.printed,
                 calls,

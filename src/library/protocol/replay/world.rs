@@ -13,6 +13,9 @@ use crate::guarantees::Obligations;
 use pillars_core::sim::Rng;
 use pillars_core::watchdog::Watch;
 
+/// The most messages of a node to itself that a step lists.
+const OWN: usize = 20;
+
 /// A call that must be answered, or one that was made after the faults were over.
 #[derive(Clone)]
 pub(crate) struct Call {
@@ -42,6 +45,8 @@ pub(crate) struct Latest {
 #[derive(Default)]
 pub(crate) struct Traces {
     pub effects: Vec<Effect>,
+    /// The messages that the node has sent to itself, and handled.
+    pub own: Vec<Value>,
     pub printed: String,
 }
 
@@ -69,7 +74,7 @@ pub(crate) struct World<'a> {
     pub timetable: Option<Timetable>,
     /// The source of the choices that a step is not given, and of random delays. Without it, the least are taken.
     pub random: Option<Rng>,
-    monitor: Monitor,
+    pub monitor: Monitor,
     auditor: Auditor,
     pub obligations: Obligations<usize>,
     pub calls: Vec<Call>,
@@ -319,16 +324,8 @@ impl<'a> World<'a> {
     fn handle(&mut self, step: &mut Step, event: &Event) {
         let (from, mut around, mut outputs) = (step.node, self.surroundings(step), vec![]);
         around.random = self.random.take();
+        let handled = self.run_handlers(from, event, &mut around, &mut outputs);
         let node = &mut self.nodes[from];
-        let (held, before) = (node.held.len(), self.design.before_step(node, event));
-        let handler = || node.run(event.clone(), &mut around, &mut outputs);
-        let handled = if self.drawing.is_some() {
-            let (handled, printed) = replayed(handler);
-            self.traces = Traces { effects: node.held.range(held..).cloned().collect(), printed };
-            handled
-        } else {
-            checked(handler)
-        };
         if handled.is_ok() {
             node.release(&mut outputs);
         }
@@ -340,7 +337,6 @@ impl<'a> World<'a> {
             };
             timetable.steps(from, occasion, &node.settings(&outputs), &node.timers);
         }
-        self.breach = before.and_then(|before| self.design.broken_step(&*before, node));
         let used = Given::used(&around);
         self.has_read_clock |= used.now.or(used.wall).is_some();
         self.clocks[from] = used.now.unwrap_or(self.clocks[from]);
@@ -375,6 +371,60 @@ impl<'a> World<'a> {
                 drawing.output(self.design, &self.nodes[from], &output, client);
             }
         }
+    }
+
+    /// Runs the handler of an event and those of the node's messages to itself, and judges the states between them.
+    fn run_handlers(
+        &mut self,
+        from: usize,
+        event: &Event,
+        around: &mut Surroundings,
+        outputs: &mut Vec<Output>,
+    ) -> Result<(), Breach> {
+        let (design, is_drawn) = (self.design, self.drawing.is_some());
+        let (held, mut traces) = (self.nodes[from].held.len(), Traces::default());
+        let mut before = design.before_step(&self.nodes[from], event);
+        let (mut first, mut is_between) = (Some(event.clone()), false);
+
+        let handled = loop {
+            let node = &mut self.nodes[from];
+            let handler = || match first.take() {
+                Some(event) => node.begin(event, around, outputs),
+                None => node.go_on(around, outputs),
+            };
+            let (handled, printed) =
+                if is_drawn { replayed(handler) } else { (checked(handler), String::new()) };
+            traces.printed += &printed;
+
+            let node = &self.nodes[from];
+            if self.breach.is_none() {
+                self.breach = before.and_then(|before| design.broken_step(&*before, node));
+            }
+            let Some(message) = around.own.front().filter(|_| handled.is_ok()) else {
+                break handled;
+            };
+            traces.own.extend((is_drawn && traces.own.len() < OWN).then(|| message.clone()));
+            before = design.before_own(node);
+            if self.breach.is_none() && self.judges_states {
+                let states = States::new(&self.nodes, self.ledger.answered);
+                let has_started = self.number > 0 || from + 1 == self.nodes.len();
+                self.breach =
+                    design.broken_before((from, message), &states, &mut self.monitor, has_started);
+                is_between = self.breach.is_some();
+            }
+        };
+
+        // If the violation lasts, the message to itself is beside the point.
+        if is_between && handled.is_ok() && self.number > 0 {
+            let lasting = design.broken_invariant(&States::new(&self.nodes, self.ledger.answered));
+            let name = self.breach.as_ref().map(|(name, _)| *name);
+            self.breach = lasting.filter(|it| Some(it.0) == name).or(self.breach.take());
+        }
+        if is_drawn {
+            let effects = self.nodes[from].held.range(held..).cloned().collect();
+            self.traces = Traces { effects, ..traces };
+        }
+        handled
     }
 
     /// Records a reply, or a refusal for `None`. Returns the client, if one waits for it.

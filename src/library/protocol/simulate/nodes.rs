@@ -44,6 +44,9 @@ struct Simulated<'a> {
     /// timeouts of clients, and because `answers_every_call` holds however long a client has to wait.
     shows_expiry: bool,
     design: &'a Design,
+    /// Whether each node has a service time, and whether a message to itself has been given a cost.
+    has_service: Vec<bool>,
+    has_own_cost: bool,
     nodes: Vec<Node>,
     waiting_syncs: Vec<WaitingSyncs>,
     has_group_commit: bool,
@@ -75,6 +78,8 @@ pub(crate) fn simulate<'a>(
 ) -> Ended {
     let mut simulated = Simulated {
         design,
+        has_service: (0..design.roles.nodes()).map(|it| plan.scenario.has_service(it)).collect(),
+        has_own_cost: false,
         nodes: design.nodes(),
         waiting_syncs: vec![WaitingSyncs::default(); design.roles.nodes()],
         has_group_commit: plan.scenario.has_group_commit,
@@ -95,12 +100,15 @@ pub(crate) fn simulate<'a>(
         is_open: false,
         observer,
     };
-    let ended = match plan.scenario.is_caught {
+    let scenario = plan.scenario;
+    let ended = match scenario.is_caught {
         true => silently(|| carry_out(plan, &mut simulated)),
         false => carry_out(plan, &mut simulated),
     };
     // A handler that has panicked has left its step open.
     simulated.close();
+    scenario.check_own_costs(simulated.has_own_cost);
+    simulated.observer.into_iter().for_each(|it| it.ends(&simulated.nodes));
     ended
 }
 
@@ -128,6 +136,37 @@ impl Simulated<'_> {
             self.waiting_syncs[node].count = 0;
         } else {
             self.waiting_syncs[node].count -= 1;
+        }
+    }
+
+    /// Runs the handler of an event and those of the node's messages to itself, and judges the states between them.
+    #[inline]
+    fn run_handlers(&mut self, node: usize, event: Event) {
+        let (design, is_watched) = (self.design, self.is_watched);
+        let mut before =
+            is_watched.then(|| design.before_step(&self.nodes[node], &event)).flatten();
+        let mut is_sync = matches!(event, Event::Synced);
+        self.nodes[node].begin(event, &mut self.around, &mut self.outputs);
+        self.broken_step = None;
+
+        loop {
+            let state = &self.nodes[node];
+            if self.broken_step.is_none() {
+                self.broken_step = before.and_then(|it| design.broken_step(&*it, state));
+            }
+            let Some(message) = self.around.own.front() else { return };
+            // The end of a sync is no message, so nobody expects it to wait in the queue.
+            if !std::mem::take(&mut is_sync) && self.has_service[node] {
+                self.has_own_cost |= ![0.0, 1.0].contains(&state.program.service_factor(message));
+            }
+            before = is_watched.then(|| design.before_own(state)).flatten();
+            if is_watched && self.broken_step.is_none() {
+                let (states, has_started) =
+                    (States::new(&self.nodes, self.answered), self.started == self.nodes.len());
+                self.broken_step =
+                    design.broken_before((node, message), &states, &mut self.monitor, has_started);
+            }
+            self.nodes[node].go_on(&mut self.around, &mut self.outputs);
         }
     }
 
@@ -198,14 +237,11 @@ impl Nodes for Simulated<'_> {
             if let Some(observer) = &mut self.observer {
                 observer.before(node, &self.nodes[node], &event);
             }
-            let copy = || self.design.before_step(&self.nodes[node], &event);
-            let before = self.is_watched.then(copy).flatten();
             let held = self.nodes[node].held.len();
-            self.nodes[node].run(event, around, &mut self.outputs);
+            self.run_handlers(node, event);
+            let around = &mut self.around;
             self.waiting_syncs[node].add(self.nodes[node].held.range(held..));
             self.nodes[node].release(&mut self.outputs);
-            self.broken_step =
-                before.and_then(|it| self.design.broken_step(&*it, &self.nodes[node]));
             if let Some(observer) = &mut self.observer {
                 observer.after(node, &self.nodes[node], around, &self.outputs);
             }
@@ -277,6 +313,10 @@ impl Nodes for Simulated<'_> {
         })
     }
 
+    fn has_variants(&self) -> bool {
+        !self.design.variants.is_empty()
+    }
+
     fn kind(&self, message: u32) -> u64 {
         self.messages.get(message).map_or(0, Value::variant)
     }
@@ -321,7 +361,7 @@ impl Nodes for Simulated<'_> {
     fn violation(&mut self, node: usize) -> Option<(&'static str, String)> {
         let states = States::new(&self.nodes, self.answered);
         let own = self.has_handled.then(|| self.monitor.breach(node, &states)).flatten();
-        let own = own.or(self.broken_step.take());
+        let own = self.broken_step.take().or(own);
         let has_conditions =
             !self.design.invariants.is_empty() || !self.design.properties.is_empty();
         if own.is_some() || !has_conditions || self.started < self.nodes.len() {

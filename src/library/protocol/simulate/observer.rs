@@ -8,4 +8,7 @@ pub(crate) trait Observer {
 
     /// The node has handled the event.
     fn after(&mut self, number: usize, node: &Node, around: &Surroundings, outputs: &[Output]);
+
+    /// Sees the nodes at the end of the run.
+    fn ends(&mut self, _nodes: &[Node]) {}
 }

@@ -9,6 +9,10 @@ impl Holds for ModelCheck {
     fn verdict(&self) -> (bool, String) {
         (self.holds(), clause(&Self::verdict(self)))
     }
+
+    fn scope(&self) -> String {
+        Self::scope(self)
+    }
 }
 
 impl Holds for Replay {

@@ -3,8 +3,10 @@
 mod conditions;
 mod probe;
 mod short_forms;
+mod timer_use;
 
 pub use probe::{Probe, Stop};
+pub use timer_use::{TimerUse, TimerUses};
 
 use crate::actor::{
     Actor, Condition, Design, Goal, Ledger, Make, Monitor, NODE, Node, Policy, Service, States,
@@ -358,8 +360,8 @@ impl<O: Service> System<O> {
     /// [`System::search`].
     ///
     /// Bounds that are too large for a complete search get a *coarse* one, which can find a bug but proves
-    /// nothing. The check also samples runs in which two nodes compete with their requests, and it ends
-    /// with a *narrow* search, of runs with one update, up to six timeouts, and a read. `ModelCheck`
+    /// nothing. A complete search is short, and may never see a second leader. So the check ends with
+    /// [`fuzz(1)`](System::fuzz), and gives no tick to a system that the fuzzer rejects. `ModelCheck`
     /// explains how to read the result.
     ///
     /// # Panics
@@ -371,8 +373,9 @@ impl<O: Service> System<O> {
 
     /// A search of the model checker whose bounds, pruning and goal you can set.
     #[track_caller]
+    #[inline(never)]
     pub fn search(&self) -> StateSearch {
-        StateSearch::new(self.design("System::search"), vec![])
+        StateSearch::new(self.design("System::search"), vec![], Some(Fuzzed::sample::<O>))
     }
 
     /// Takes the steps of a schedule, one on each line; [`Replay`] lists their forms.

@@ -2,7 +2,8 @@
 //! come too late for their clients, and it survives the limits of the simulator.
 
 use super::System;
-use crate::actor::{Event, Monitor, Node, Output, Service, Surroundings};
+use super::timer_use::{self, TimerUses};
+use crate::actor::{Event, Monitor, Node, Output, Service, Surroundings, Timer};
 use crate::cluster::{Calls, FLOODS, FaultKind, Plan, Scenario, caught};
 use crate::simulate::{Observer, simulate};
 use pillars_core::number::grouped;
@@ -25,6 +26,8 @@ pub struct Probe {
     pub steps: Vec<u64>,
     /// The longest delay of a timer, or 0.
     pub longest_timer: f64,
+    /// What the nodes have done with their timers.
+    pub timers: TimerUses,
     /// The time of the last step.
     pub reached: f64,
     /// Why the run has stopped early, if it has.
@@ -52,10 +55,15 @@ impl Stop {
 struct Prober<'a> {
     scenario: &'a Scenario,
     probe: Probe,
+    /// The timer that the running step handles.
+    fired: Option<Timer>,
 }
 
 impl Observer for Prober<'_> {
-    fn before(&mut self, _: usize, _: &Node, event: &Event) {
+    fn before(&mut self, _: usize, node: &Node, event: &Event) {
+        if let Event::Timer(name) = event {
+            self.fired = node.timer(*name).cloned();
+        }
         let is_too_many =
             matches!(event, Event::Request(request, _) if request.number() > ATTEMPTS);
         if is_too_many && self.scenario.can_flood() {
@@ -64,17 +72,30 @@ impl Observer for Prober<'_> {
         }
     }
 
-    fn after(&mut self, number: usize, _: &Node, around: &Surroundings, outputs: &[Output]) {
+    fn after(&mut self, number: usize, node: &Node, around: &Surroundings, outputs: &[Output]) {
         let probe = &mut self.probe;
         probe.steps[number] += 1;
         probe.reached = self.scenario.true_time(number, around.now);
+        if let Some(timer) = self.fired.take() {
+            timer_use::fires(&mut probe.timers, node, &timer, probe.reached);
+        }
         for output in outputs {
             match output {
                 Output::Reply(request, _) => probe.replies.push((request.number(), probe.reached)),
-                Output::Timer(_, delay) => probe.longest_timer = probe.longest_timer.max(*delay),
+                Output::Timer(name, delay) => {
+                    probe.longest_timer = probe.longest_timer.max(*delay);
+                    if let Some(timer) = node.timers.iter().rfind(|it| it.name == *name) {
+                        timer_use::is_set(&mut probe.timers, node, timer, probe.reached);
+                    }
+                }
                 _ => {}
             }
         }
+    }
+
+    fn ends(&mut self, nodes: &[Node]) {
+        let true_time = |node, clock| self.scenario.true_time(node, clock);
+        timer_use::close(&mut self.probe.timers, nodes, self.probe.reached, true_time);
     }
 }
 
@@ -115,7 +136,7 @@ impl<O: Service> System<O> {
         }
 
         let probe = Probe { steps: vec![0; design.roles.nodes()], ..Probe::default() };
-        let mut prober = Prober { scenario: &scenario, probe };
+        let mut prober = Prober { scenario: &scenario, probe, fired: None };
         let outcome = caught(|| {
             let plan = Plan::run(&scenario, 0, false);
             let mut calls = Calls::<O>::new().listed(self.simulation().menu);

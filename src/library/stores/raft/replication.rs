@@ -10,6 +10,9 @@ use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::Context;
 use std::sync::Arc;
 
+/// The most batches that a leader sends to one node at once.
+const BATCHES: usize = 512;
+
 /// What the leader knows about another node.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Peer {
@@ -135,11 +138,19 @@ impl Raft {
     /// Sends the leader's new entries to the nodes whose logs are known to match.
     pub(super) fn replicate(&mut self, cx: &mut Context<Self>) {
         for to in self.others().iter() {
-            if !self.peers[to].is_probed && self.has_batch_for(to) {
-                self.send_append_entries(to, cx);
-            }
+            self.send_batches(to, cx);
         }
         self.advance_commit_index(cx);
+    }
+
+    /// Sends a node its next batch. A leader with a disk sends all batches, because its next sync will hold back the rest.
+    fn send_batches(&mut self, to: usize, cx: &mut Context<Self>) {
+        for _ in 0..if self.settings.has_disk { BATCHES } else { 1 } {
+            if self.peers[to].is_probed || !self.has_batch_for(to) {
+                return;
+            }
+            self.send_append_entries(to, cx);
+        }
     }
 
     /// Whether there are entries to send to a node. Those that come during a sync wait for it, and then travel together.
@@ -262,9 +273,7 @@ impl Raft {
         }
         peer.is_probed = false;
         peer.next = peer.next.max(peer.matched + 1);
-        if self.has_batch_for(from) {
-            self.send_append_entries(from, cx);
-        }
+        self.send_batches(from, cx);
         self.advance_commit_index(cx);
         self.serve_reads(cx);
     }

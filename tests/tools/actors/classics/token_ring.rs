@@ -50,6 +50,11 @@ cases! {
 
 #[test]
 fn a_search_in_which_timers_wait_for_ever_is_doubted() {
-    let checked = synchronous(system(1.0, true)).model_check();
+    let ring = synchronous(system(1.0, true));
+    let checked = ring.search().timeouts(2).run();
     assert!(!checked.holds() && checked.doubt().unwrap().contains("timers wait"), "{checked}");
+
+    // The fuzzer has a clock, so the default check finds the bug.
+    let checked = ring.model_check();
+    assert!(checked.verdict().contains(SERVED) && checked.doubt().is_none(), "{checked}");
 }

@@ -74,13 +74,14 @@ fn whole_erased(cell: &mut dyn FnMut()) {
         Ok(()) => FAULT.take(),
         Err(payload) => Some(fault_of(payload.as_ref())),
     };
-    fault = fault::unanswered().or(fault);
+    fault = fault::unanswered().or(fault).or(fault::overlooked_failure());
     display::doubts::end_cell();
-    provenance::end_cell(&store::put(), &store::names());
+    provenance::end_cell(&store::put(), &store::names(), store::pillars_is_complete());
     interrupt::clear();
     end_with_variables(Outcome {
         fault,
         failed_claims: fault::taken_claims(),
+        written_warnings: provenance::written(),
         put: store::put(),
         is_complete: store::pillars_is_complete(),
         met_interrupt: interrupt::was_met(),
@@ -90,6 +91,25 @@ fn whole_erased(cell: &mut dyn FnMut()) {
         hash_key,
         ..Outcome::default()
     });
+}
+
+/// Fails a program at its end if one of its claims has failed without ending it.
+#[must_use]
+pub struct Claims(());
+
+/// Lets the claims of an exported notebook fail as they do in the kernel. `facts` is for [`provenance::learn`].
+pub fn watch_claims(facts: &str) -> Claims {
+    provenance::learn(facts);
+    provenance::begin_cell();
+    Claims(())
+}
+
+impl Drop for Claims {
+    fn drop(&mut self) {
+        if let Some(fault) = fault::overlooked_failure().filter(|_| !std::thread::panicking()) {
+            panic!("{}", fault.evalue);
+        }
+    }
 }
 
 /// Sends how the cell ended, and the names of all variables.
@@ -194,7 +214,7 @@ fn run_erased(body: &mut dyn FnMut() -> Result<(), Failure>) {
 /// Runs the user's code and returns the message of a panic, which does not end the cell.
 #[doc(hidden)]
 pub fn attempt<T>(body: impl FnOnce() -> T) -> Result<T, String> {
-    panic::catch_unwind(AssertUnwindSafe(body)).map_err(|payload| {
+    fault::shown_in_place(|| panic::catch_unwind(AssertUnwindSafe(body))).map_err(|payload| {
         let Fault { ename, evalue, .. } = fault_of(payload.as_ref());
         format!("{ename}: {evalue}")
     })

@@ -25,8 +25,8 @@ pub fn pillars_tick() {
 }
 
 #[unsafe(no_mangle)]
-pub fn pillars_statement(reads: &'static str, binds: &'static str, changes: &'static str) {
-    provenance::statement(reads, binds, changes);
+pub fn pillars_statement(words: &'static str) {
+    provenance::statement(words);
 }
 
 #[unsafe(no_mangle)]

@@ -307,6 +307,7 @@ impl FittedLog {
             fit.findings.retain(|it| is_limit(it) || log.scope.findings().any(|own| own == *it));
             fit.findings.extend(idle);
         }
+        fit.queue.is_distrusted = held_out.trust == Trust::NotTrusted;
         Self { trust: held_out.trust, held_out, ..fit }
     }
 
@@ -412,7 +413,8 @@ impl FittedLog {
     /// To compare load balancing policies or [hedged requests](crate::Balancer::hedge_after),
     /// use `Balancer::new(log.arrivals(), log.services(), 3)`.
     pub fn replay(&self) -> Queue {
-        Queue::new(self.arrivals(), self.services.clone(), self.servers)
+        let queue = Queue::new(self.arrivals(), self.services.clone(), self.servers);
+        Queue { is_distrusted: self.queue.is_distrusted, ..queue }
     }
 
     /// Trials that use the whole log, for models with its arrivals.

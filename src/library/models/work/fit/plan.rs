@@ -140,6 +140,7 @@ impl FittedLog {
     }
 
     fn projected(&self, growth: f64, servers: usize, p: f64) -> Projection {
+        self.queue.check_trust();
         let load = growth * self.offered() / servers as f64;
         let [utilisation, wait, response, tail, abandoned] = if self.is_void() {
             [f64::NAN; 5].map(Predicted::exactly)

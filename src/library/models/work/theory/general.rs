@@ -231,6 +231,7 @@ impl Queue {
     /// If the servers are overloaded or fail, customers can leave without service, or the variation
     /// is infinite or unknown.
     pub fn allen_cunneen(&self) -> Result<f64, TheoryError> {
+        self.check_trust();
         let Some(between) = self.arrivals.between() else {
             return Err(TheoryError::Unknown("arrivals that depend on one another"));
         };

@@ -171,6 +171,7 @@ impl Queue {
     /// # Errors
     /// If the servers are overloaded, or no closed form is known.
     pub fn theory(&self) -> Result<Theory, TheoryError> {
+        self.check_trust();
         Theory::of(self)
     }
 }

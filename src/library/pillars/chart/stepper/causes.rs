@@ -16,7 +16,11 @@ impl Film {
     /// Marks the causes of a run's failure, in a film of its last steps.
     pub fn blame(&mut self, run: &Replay) {
         let earlier = (run.steps().len() + 1).saturating_sub(self.steps.len());
-        let causes = run.causes().into_iter().filter_map(|at| Some(at.checked_sub(earlier)? + 1));
+        let (causes, untested) = run.tested_causes();
+        if untested > earlier {
+            self.notes.push(format!("The run is too long to test whether its first {untested} steps lead to the failure."));
+        }
+        let causes = causes.into_iter().filter_map(|at| Some(at.checked_sub(earlier)? + 1));
         let causes = Vec::from_iter(causes);
 
         let looping = run.cycle().map_or(0, |steps| steps.len());

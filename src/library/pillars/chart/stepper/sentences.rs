@@ -158,7 +158,13 @@ impl Teller<'_> {
                 return self.ends(*message, verb, if is_repeat { " again" } else { "" });
             }
             Cause::Restart => ("restart".to_owned(), deed("restarts", "restart", "")),
-            Cause::Crash => ("crash".to_owned(), deed("crashes", "crash", "")),
+            Cause::Crash => {
+                let lost = moment.details.iter().filter_map(|it| it.strip_prefix("lost: write "));
+                let lost = Vec::from_iter(lost.map(label)).join(", ");
+                let loss = (!lost.is_empty())
+                    .then(|| format!("before “{}” is on the disk", cut(&lost, 60)));
+                ("crash".to_owned(), deed("crashes", "crash", &loss.unwrap_or_default()))
+            }
             Cause::Sync => ("sync".to_owned(), deed("completes", "complete", "a sync")),
             Cause::Timer(text) if text.is_empty() || text == "()" => {
                 ("timeout".to_owned(), deed("times", "time", "out"))

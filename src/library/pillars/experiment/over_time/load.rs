@@ -6,6 +6,7 @@ use crate::chart::stepper::Kinds;
 use crate::chart::{Chart, Panels};
 use crate::table::Table;
 use crate::tools::cluster::Sent;
+use pillars_core::doubt::unused;
 use pillars_core::sim::Estimate;
 use pillars_core::traffic::{JobKind, Level, Work};
 use std::collections::BTreeMap;
@@ -96,6 +97,7 @@ impl OverTime {
     /// If the scenario is not profiled.
     #[track_caller]
     pub fn load_table(&self) -> Table {
+        self.covers_all_calls();
         let mut loads = self.loads();
         loads.retain(|_, load| load.rate > 0.0 || load.busy > 0.0);
         let column = |of: fn(&Load) -> f64| Vec::from_iter(loads.values().map(of));
@@ -116,7 +118,8 @@ impl OverTime {
     }
 
     /// The jobs of one kind that the selected nodes receive in a second. The kinds are those of
-    /// [`OverTime::load_table`], such as "retries" or "Append".
+    /// [`OverTime::load_table`], such as "retries" or "Append". After [`calls`](OverTime::calls), only the
+    /// first attempts and retries of that kind of call count.
     ///
     /// # Panics
     /// If the scenario is not profiled, or if no node has received such a message.
@@ -136,9 +139,35 @@ impl OverTime {
         let selected =
             records.iter().filter(|((node, it), _)| self.nodes[*node] && it.name() == kind);
         for (run, work) in selected.flat_map(|(_, all)| all) {
-            rates[*run] += 1000.0 * work.arrived.mean(&self.during);
+            rates[*run] +=
+                1000.0 * work.arrived.mean(&self.during) * self.selected_share(*run, work);
         }
         Estimate::of(&rates)
+    }
+
+    /// The share of some jobs that belongs to the selected kind of call.
+    fn selected_share(&self, run: usize, work: &Work) -> f64 {
+        let (run, is_retry) = (&self.runs[run], work.kind == JobKind::Retry);
+        let Some(call) = &self.call else { return 1.0 };
+        if let JobKind::Message(_) = work.kind {
+            self.covers_all_calls();
+            return 1.0;
+        }
+        let attempts = run.attempts.iter().filter(|it| {
+            it.node == work.node
+                && self.during.contains(&it.sent)
+                && (it.sent > it.first_sent) == is_retry
+        });
+        let selected = attempts.clone().filter(|it| run.calls[it.call] == *call).count();
+        selected as f64 / attempts.count().max(1) as f64
+    }
+
+    fn covers_all_calls(&self) {
+        if self.call.is_some() {
+            unused(
+                "`calls` has no effect here, because a message does not tell which call it serves; leave it out.",
+            );
+        }
     }
 
     /// The numbers of [`OverTime::load_table`] over time, with a panel for each node and a stacked area for
@@ -154,6 +183,7 @@ impl OverTime {
             count <= NODES,
             "OverTime::load_chart: a figure has room for {NODES} nodes, but there are {count}; choose some with `nodes`, or use `load_table`"
         );
+        self.covers_all_calls();
         Panels::new(title, self.load_charts())
     }
 

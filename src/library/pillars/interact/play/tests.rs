@@ -122,7 +122,7 @@ fn a_board_says_when_its_goal_is_reached() {
     let said = |game: &Game| crate::runs::verdict(&game.now.run);
     assert!(said(&game).contains("? The goal “node 1 is down” is not reached yet."));
     take(&mut game, "node 1 crashes");
-    assert!(said(&game).contains("✓ The goal “node 1 is down” is reached."));
+    assert!(said(&game).contains("⚑ The goal “node 1 is down” is reached."));
     assert!(test_cell(&game.now.run).ends_with("run.reaches_goal());"));
     game.make(&Move::GoTo(0)).unwrap();
     assert!(said(&game).contains("not reached yet"));

@@ -31,14 +31,26 @@ impl Stages {
         if check.found.is_none() && self.goal.is_none() {
             check.leaves_out(self.design.object.left_out(self.design.fuzzer.consistency));
         }
+        self.sample(&mut check);
+        // After the fuzzer, the verdict keeps to what was searched completely and what was sampled.
+        let details = std::mem::take(&mut check.details);
+        match check.sampled {
+            _ if check.found.is_some() => {}
+            Some(_) => check.assumptions.extend(details.iter().map(|it| format!(" {it}"))),
+            None => _ = check.remarks.splice(..0, details),
+        }
         Ok(check)
+    }
+
+    /// Whether the reader has left it to the checker which runs to look at.
+    pub(super) fn is_open(&self) -> bool {
+        let is_whole = self.prunes.is_empty() && self.before.is_empty() && self.depth == usize::MAX;
+        is_whole && self.bounds.is_none() && self.goal.is_none() && self.time.is_none()
     }
 
     /// Samples conflicts between requests beyond the searches, unless the reader has restricted the search.
     fn try_contention(&self, check: &mut ModelCheck) {
-        let is_whole = self.prunes.is_empty() && self.before.is_empty() && self.depth == usize::MAX;
-        let is_open = self.bounds.is_none() && self.goal.is_none() && self.time.is_none();
-        if !(is_whole && is_open) {
+        if !self.is_open() {
             return;
         }
 
@@ -86,7 +98,7 @@ impl Stages {
             Err(run) => (check.found, check.never) = (Some(*run), vec![]),
             Ok(runs) => {
                 check.has_progress_with_crash = true;
-                check.remarks.push(format!(
+                check.details.push(format!(
                     "Progress after one crash is tried in {}.",
                     counted(runs, "run")
                 ));
@@ -170,7 +182,7 @@ impl ModelCheck {
         }
         let bounds = varied.complete_bounds();
         if !offered.is_empty() && bounds != self.complete_bounds() {
-            self.remarks.push(format!(
+            self.details.push(format!(
                 "With {} among the calls, safety is checked {bounds}.",
                 quoted(offered)
             ));

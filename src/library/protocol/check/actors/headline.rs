@@ -1,14 +1,28 @@
 //! The first sentences of a model check's verdict, which say within which bounds it holds.
 
-use super::result::{Allowance, Bounds, Coverage, ModelCheck, ProgressBounds, SearchEnd, up_to};
+use super::result::{
+    Allowance, Bounds, Coverage, ModelCheck, ProgressBounds, Sampled, SearchEnd, up_to,
+};
 use crate::check::gaps::EVERY_PROPERTY;
 use crate::guarantees::{Sign, listed};
+use crate::replay::Replay;
+use pillars_core::number::grouped;
 
 /// The most bounds that a verdict names.
 const NAMED: usize = 3;
 
 impl ModelCheck {
     pub(super) fn headline(&self) -> String {
+        if let Some(Sampled::Broken(property, what)) = &self.sampled {
+            let replayed = self.found.as_ref().filter(|run| run.broken().is_some());
+            let told = || {
+                format!("A run breaks the promise “{property}”: {}.", what.trim_end_matches('.'))
+            };
+            let verdict = replayed.map_or_else(told, Replay::verdict);
+            return format!(
+                "{verdict} The fuzzer has found this run beyond the bounds of the complete searches."
+            );
+        }
         match (&self.found, &self.goal) {
             (Some(found), Some(goal)) if found.holds() => {
                 format!("The goal “{goal}” is reached after {} steps.", found.steps().len())
@@ -18,6 +32,9 @@ impl ModelCheck {
                 "The search has stopped, because the nodes flood the network: they answer each other \
                  with new messages without end, and no node changes."
                     .to_owned()
+            }
+            (None, Some(goal)) if self.is_out_of_reach() => {
+                format!("The goal “{goal}” is out of reach {}.", self.complete_bounds())
             }
             (None, Some(goal)) => {
                 format!(
@@ -50,6 +67,19 @@ impl ModelCheck {
                 it.why,
                 but(&[conflicts])
             ),
+            (None, progress) if let Some(Sampled::Runs(runs)) = self.sampled => {
+                let common = progress.as_ref().and_then(|it| self.common_bounds(it));
+                let chance = progress.as_ref().and_then(|it| it.chance);
+                format!(
+                    "{}No promise is broken {}{}. Longer runs were only sampled, and none of these {} breaks a \
+                     promise either.{}",
+                    if progress.is_some() { "" } else { "Safety only. " },
+                    common.map_or(bounds, |it| format!("in any run with {it}")),
+                    but(&[uncovered]),
+                    grouped(runs),
+                    chance.map(|it| format!(" {it}")).unwrap_or_default()
+                )
+            }
             (None, None) => {
                 format!(
                     "Safety only. No promise is broken {bounds}{}.",
@@ -61,12 +91,12 @@ impl ModelCheck {
                     "No promise is broken in any run with {common}{}. Safety is checked {bounds}{}. {}",
                     but(&[uncovered]),
                     but(&[conflicts]),
-                    progress.sentences
+                    progress.sentences()
                 ),
                 None => format!(
                     "No promise is broken {bounds}{}. {}",
                     but(&[conflicts, uncovered]),
-                    progress.sentences
+                    progress.sentences()
                 ),
             },
         }
@@ -84,8 +114,13 @@ impl ModelCheck {
         all.max_by_key(|(_, it)| (it.requests, it.crashes, it.timeouts))
     }
 
+    /// Whether the search for progress has fewer requests or crashes than that for safety.
+    pub(super) fn falls_short(&self, progress: &ProgressBounds) -> bool {
+        self.common_search(progress).is_some_and(|(search, common)| common != search.bounds)
+    }
+
     /// The bounds within which both safety and progress were searched completely, in words.
-    fn common_bounds(&self, progress: &ProgressBounds) -> Option<String> {
+    pub(super) fn common_bounds(&self, progress: &ProgressBounds) -> Option<String> {
         let (search, Bounds { requests, crashes, timeouts }) = self.common_search(progress)?;
         let faults = progress.allowance.faults;
         let mut all = vec![(requests, "request"), (timeouts, "timeout")];
@@ -181,6 +216,12 @@ impl ModelCheck {
             _ if is_pruned || search.pruned > 0 => format!("{bounds} outside the pruned states"),
             _ => bounds,
         }
+    }
+}
+
+impl ProgressBounds {
+    fn sentences(&self) -> String {
+        format!("{}.{}", self.reach, self.chance.map(|it| format!(" {it}")).unwrap_or_default())
     }
 }
 

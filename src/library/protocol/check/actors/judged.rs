@@ -18,7 +18,8 @@ const RESTLESS: &str = "the nodes do not settle within the states that were sear
 const UNCOMPARED: &str =
     "no two reads were compared; fuzz the system, or ask for search().safety_only()";
 const UNREAD: &str = "no read by settled nodes followed an update; fuzz the system";
-const REMEMBERS: &str = "they remember the past, and only fuzz checks them";
+const IDLE: &str =
+    "one of them notices steps that change nothing, which a search leaves out; fuzz the system";
 
 pub(super) const CHANCE: &str = "Progress relies on chance: a run without it exists, but needs bad \
                                  luck for ever.";
@@ -27,6 +28,8 @@ pub(super) const CHANCE: &str = "Progress relies on chance: a run without it exi
 pub(super) struct Evidence<'a> {
     pub design: &'a Design,
     pub has_logs: bool,
+    /// Whether an actor's property could notice a step that the search has left out.
+    pub sees_idle_steps: bool,
     pub progress: Option<&'a Progress>,
     /// Whether the reader has set bounds, and so is taken to ask for no progress but what the system states.
     pub is_bounded: bool,
@@ -41,6 +44,7 @@ impl Evidence<'_> {
         if design.object.has_clients() && design.fuzzer.consistency.is_safety() {
             names.push(design.fuzzer.consistency.safety_name());
         }
+        names.extend((!design.monitor.is_empty() && !self.sees_idle_steps).then_some(OWN));
         names.extend(self.has_logs.then_some("the nodes' committed entries agree"));
         names.push("no handler fails");
         names.dedup();
@@ -65,8 +69,7 @@ impl Evidence<'_> {
     pub fn excused(&self) -> Vec<String> {
         let liveness = self.reach().map_or_else(Vec::new, |_| self.all_liveness());
         let excused = liveness.iter().filter(|it| self.is_excused(it));
-        let own = (!self.design.monitor.is_empty() && self.is_bounded).then(|| OWN.to_owned());
-        excused.map(|(name, _)| format!("the promise “{name}”")).chain(own).collect()
+        excused.map(|(name, _)| format!("the promise “{name}”")).collect()
     }
 
     fn all_liveness(&self) -> Vec<(&'static str, Option<String>)> {
@@ -120,8 +123,8 @@ impl Evidence<'_> {
         for (name, why) in [doubts(stated), gaps.empty.clone(), doubts(implied)].concat() {
             judgement = judgement.unchecked(name, &why);
         }
-        if !self.design.monitor.is_empty() && !self.is_bounded {
-            judgement = judgement.unchecked(OWN, REMEMBERS);
+        if self.sees_idle_steps {
+            judgement = judgement.unchecked(OWN, IDLE);
         }
         let all = self.safety().into_iter().chain(sometimes).chain(liveness.iter().map(|it| it.0));
         all.fold(judgement, Judgement::held)

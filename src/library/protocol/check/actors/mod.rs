@@ -10,6 +10,7 @@ mod headline;
 mod histories;
 mod judged;
 mod loops;
+mod memories;
 mod narrow;
 mod network;
 mod path;
@@ -17,6 +18,7 @@ mod progress;
 mod reactions;
 mod result;
 mod rising;
+mod sampled;
 mod settings;
 mod sites;
 mod space;
@@ -25,8 +27,10 @@ mod stalls;
 mod superseding;
 mod tables;
 mod visited;
+mod watch;
 
 pub use result::{Bounds, Coverage, ModelCheck, SearchEnd};
+pub(crate) use result::{Sample, Sampled};
 pub use settings::StateSearch;
 
 pub(crate) use stages::Stages;

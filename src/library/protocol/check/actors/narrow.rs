@@ -1,7 +1,7 @@
 //! A *narrow* search looks for a lost change behind more timeouts than a complete search can afford. One client makes a change,
 //! timeouts follow, and then a read. It proves nothing.
 
-use super::explore::COUNTERS;
+use super::explore::REST;
 use super::sites::{Kind, Move};
 use super::space::{Choice, Space};
 use super::visited::Visited;
@@ -40,11 +40,11 @@ impl Space<'_> {
         node: usize,
         it: Move,
     ) -> bool {
-        let (sites, rest) = state.split_at(state.len() - 2 - COUNTERS);
+        let (sites, rest) = state.split_at(state.len() - REST);
         let own = self.sites.memory_of(sites[node]);
         let cause = (own == self.sites.memory_of(before[node])).then_some(it.stimulus);
         let pairs = sites.iter().enumerate().map(|(other, site)| {
-            hash_of(&(rest[0], rest[2], node, own, cause, other, self.sites.memory_of(*site)))
+            hash_of(&(rest[0], rest[3], node, own, cause, other, self.sites.memory_of(*site)))
         });
         visited.has_new_feature(pairs) || !self.histories.all[rest[0] as usize].is_consistent
     }

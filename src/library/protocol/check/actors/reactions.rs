@@ -4,8 +4,8 @@
 use super::network::Network;
 use super::tables::{Memo, Slices, Span};
 use crate::actor::{
-    Change, Design, Disk, Effect, Event, Node, Output, Surroundings, Timer, TimerSetting, Value,
-    checked,
+    Breach, Change, Design, Disk, Effect, Event, Node, Output, Surroundings, Timer, TimerSetting,
+    Value, checked,
 };
 use crate::cluster::{RETURNS, Request, Seen};
 use crate::encoding::Data;
@@ -13,6 +13,9 @@ use crate::replay::{Action, Given, Step};
 
 /// The most ways in which one handler may choose.
 const CHOICES: usize = 10_000;
+
+/// The most states within one reaction.
+const PASSES: usize = 1_000;
 
 pub(super) const READS_CLOCK: &str =
     "a node reads a clock, but a search has no time; use timers instead, or fuzz the system";
@@ -35,6 +38,8 @@ pub(super) struct Local {
 pub(super) struct Reaction {
     pub stimulus: u32,
     pub local: u32,
+    /// The states between its handlers, if a guarantee could tell.
+    pub passes: Vec<u32>,
     /// The stimuli that its messages are for their receivers.
     pub sends: Vec<u32>,
     /// Its replies, and its refusals as `None`.
@@ -231,7 +236,8 @@ impl<'a> Reactions<'a> {
             let (mut node, mut reaction) = (before.clone(), so_far.clone());
             let mut around = Surroundings { script, ..Surroundings::default() };
             let mut outputs = vec![];
-            let handled = checked(|| node.run(event.clone(), &mut around, &mut outputs));
+            let handled =
+                self.run_handlers(&mut node, &event, &mut around, &mut outputs, &mut reaction);
             reaction.seen |= around.seen;
             reaction.is_random |= around.chosen.iter().any(|(_, options)| *options > 1);
             if self.network.has_rounds {
@@ -261,21 +267,45 @@ impl<'a> Reactions<'a> {
                     true => branches.found.push(Reaction { fails: true, ..reaction }),
                     false => self.failure = Some(Failure::Handler(reaction.steps)),
                 }
+            } else if reaction.passes.len() > PASSES {
+                self.failure = unsuitable("the node sends itself more than 1,000 messages");
             } else if tried > CHOICES {
                 self.failure = unsuitable(
                     "the node can choose in more than 10,000 ways; give set_timer a range for a \
                      random delay, or choose among fewer options",
                 );
             } else {
-                let memory = self.design.before_step(before, &event);
-                reaction.fails |=
-                    memory.is_some_and(|it| self.design.broken_step(&*it, &node).is_some());
                 if branches.may_crash {
                     drop_repeated_writes(before, &mut node);
                 }
                 self.settle(node, reaction, branches);
             }
             next = around.next_choices();
+        }
+    }
+
+    /// Runs the handler of an event and those of the node's messages to itself, and keeps the states between them.
+    fn run_handlers(
+        &mut self,
+        node: &mut Node,
+        event: &Event,
+        around: &mut Surroundings,
+        outputs: &mut Vec<Output>,
+        reaction: &mut Reaction,
+    ) -> Result<(), Breach> {
+        let design = self.design;
+        let mut before = design.before_step(node, event);
+        checked(|| node.begin(event.clone(), around, outputs))?;
+        loop {
+            reaction.fails |= before.is_some_and(|it| design.broken_step(&*it, node).is_some());
+            if around.own.is_empty() {
+                return Ok(());
+            }
+            if design.watches_fields() && reaction.passes.len() <= PASSES {
+                reaction.passes.push(self.local(node.clone(), false));
+            }
+            before = design.before_own(node);
+            checked(|| node.go_on(around, outputs))?;
         }
     }
 
@@ -301,6 +331,11 @@ impl<'a> Reactions<'a> {
             }
             // A node that crashes again while it recovers is followed once.
             if branches.may_crash && reaction.crashes < 2 {
+                // The properties remember what the node was before it crashed.
+                let mut reaction = reaction.clone();
+                if !self.design.monitor.is_empty() {
+                    reaction.passes.push(self.local(node.clone(), false));
+                }
                 self.crash(&node, &reaction, branches);
             }
             node.run(Event::Synced, &mut Surroundings::default(), &mut vec![]);

@@ -19,8 +19,9 @@ pub(super) struct Allowance {
 pub(super) struct ProgressBounds {
     pub allowance: Allowance,
     pub is_pruned: bool,
-    /// What the verdict says about it.
-    pub sentences: String,
+    /// The bounds as a sentence without its full stop, and a further one if progress relies on chance.
+    pub reach: String,
+    pub chance: Option<&'static str>,
 }
 
 /// The most requests, crashes and timeouts in a run of a search.
@@ -159,21 +160,24 @@ impl fmt::Display for Coverage {
 /// The result of `System::model_check` or of a `StateSearch`: the searches that were made, and the
 /// run that was found, if one was.
 ///
-/// A tick means that no guarantee is violated within the bounds that the verdict's first sentence names.
-/// Safety is cheaper to check than progress, so the next two sentences give the bounds that each of them
-/// has reached alone. That the nodes agree in the end, and that they keep their updates, counts as
-/// progress. A *fault* is a crash, a message that is lost or repeated, or a timer that fires early.
+/// A tick means that no guarantee is violated within the bounds that the verdict's first sentence names. After
+/// a check without bounds, the second sentence says how many longer runs the fuzzer has sampled. A *fault*
+/// is a crash, a message that is lost or repeated, or a timer that fires early. Safety is cheaper to check
+/// than progress, so the list of searches may have wider bounds. That the nodes agree in the end, and that
+/// they keep their updates, counts as progress.
 ///
-/// With a single request, a guarantee such as agreement cannot fail. If the complete searches for safety
-/// leave out conflicts between requests, the verdict therefore says that these conflicts "were only
-/// sampled". To search them completely, set the bounds yourself, as in `.search().requests(2).timeouts(1)`.
+/// With a single request, a guarantee such as agreement cannot fail. To search conflicts between requests
+/// completely, set the bounds yourself, as in `.search().requests(2).timeouts(1)`.
+///
+/// A goal is neither good nor bad, so it has signs of its own: ⚑ if it is reached, and ⚐ if no run within the
+/// bounds reaches it.
 ///
 /// A tick says "safety only" if progress was not checked. That happens if the system guarantees no
 /// progress, if the search was `safety_only()`, or if it had bounds of your own and could not check that
 /// new calls get a response.
 ///
 /// The search for a lack of progress is often too large to include crashes. The checker then tries one
-/// crash at each of the first steps of a run, and the verdict counts these runs. It does not do so after
+/// crash at each of the first steps of a run, and [`assumptions`](ModelCheck::assumptions) counts these runs. It does not do so after
 /// `prune`, or from a replay. The bounds of the first sentence have no crash in either case.
 #[derive(Clone)]
 pub struct ModelCheck {
@@ -191,6 +195,9 @@ pub struct ModelCheck {
     pub(super) has_progress_with_crash: bool,
     /// Sentences that end the verdict.
     pub(super) remarks: Vec<String>,
+    /// Further sentences on what was checked.
+    pub(super) details: Vec<String>,
+    pub(super) sampled: Option<Sampled>,
     pub(super) has_clients: bool,
     /// Whether a coarse search was asked for.
     pub(super) is_coarse: bool,
@@ -207,9 +214,13 @@ impl ModelCheck {
     /// What has become of each guarantee, or of the goal.
     pub fn judgement(&self) -> Judgement {
         let none = Judgement::default();
+        if let Some(Sampled::Broken(property, _)) = &self.sampled {
+            return none.broken(property);
+        }
         match (self.found.as_ref().map(Replay::broken), &self.goal) {
             (Some(Some(broken)), _) => none.broken(broken.property),
-            (Some(None), goal) => none.held(goal.as_deref().unwrap_or_default()),
+            (Some(None), goal) => none.reached(goal.as_deref().unwrap_or_default()),
+            (None, Some(goal)) if self.is_out_of_reach() => none.out_of_reach(goal),
             (None, Some(goal)) => none.unchecked(goal, "the goal is not reached"),
             (None, None) if self.is_finished() => self.properties.clone(),
             (None, None) => none.unchecked(EVERY_PROPERTY, "the search has not finished"),
@@ -253,7 +264,8 @@ impl ModelCheck {
     /// Why the searches prove nothing although they have found no violated guarantee, as a clause: nothing
     /// has happened, a kind of call has never succeeded, or a guarantee has never applied or is not checked.
     pub fn doubt(&self) -> Option<&str> {
-        self.properties.doubt().filter(|_| self.found.is_none())
+        let is_broken = self.found.is_some() || matches!(self.sampled, Some(Sampled::Broken(..)));
+        self.properties.doubt().filter(|_| !is_broken)
     }
 
     pub(super) fn is_flooded(&self) -> bool {
@@ -287,10 +299,44 @@ impl ModelCheck {
         &self.assumptions
     }
 
+    /// The bounds within which a tick holds, as the end of a clause.
+    pub(crate) fn scope(&self) -> String {
+        let progress = self.progress.as_ref();
+        let bounds = match progress.and_then(|it| self.common_bounds(it)) {
+            None => self.complete_bounds(),
+            Some(common)
+                if !self.has_rising_bounds && progress.is_some_and(|it| self.falls_short(it)) =>
+            {
+                format!("for safety {}, and for progress with {common}", self.complete_bounds())
+            }
+            Some(common) => format!("in any run with {common}"),
+        };
+        match self.sampled {
+            _ if self.goal.is_some() => String::new(),
+            Some(Sampled::Runs(runs)) => format!("{bounds}, and in {} sampled runs", grouped(runs)),
+            _ => bounds,
+        }
+    }
+
     /// The result in a few sentences.
     pub fn verdict(&self) -> String {
         [&[self.headline()], &self.remarks[..]].concat().join(" ")
     }
+}
+
+/// What the fuzzer adds to a model check.
+pub(crate) struct Sample {
+    pub sampled: Sampled,
+    pub found: Option<Replay>,
+    pub doubt: Option<String>,
+}
+
+#[derive(Clone)]
+pub(crate) enum Sampled {
+    /// So many runs have violated no guarantee.
+    Runs(usize),
+    /// A violated guarantee, and the contradiction in words.
+    Broken(String, String),
 }
 
 /// Written as the verdict, the steps of the run that was found, and a line for each search.

@@ -1,7 +1,7 @@
 //! The settings of a search.
 
 use super::result::ModelCheck;
-use super::stages::Stages;
+use super::stages::{Fuzz, Stages};
 use crate::actor::{Design, Goal, Ledger, States};
 use crate::cluster::FaultKind;
 use crate::replay::{Replay, Step};
@@ -23,7 +23,9 @@ use std::time::Duration;
 ///
 /// If you set none of the bounds [`requests`](StateSearch::requests),
 /// [`crashes`](StateSearch::crashes) and [`timeouts`](StateSearch::timeouts), they rise from 0
-/// until the searches have seen a million states, or find no new ones. If you set one, the others are 0.
+/// until the searches have seen a million states, or find no new ones. The fuzzer then samples longer
+/// runs, unless you have restricted the search in another way, such as by a lower `limit`. If you set one of
+/// the bounds, the others are 0, and a tick means only that no guarantee is violated within them.
 ///
 /// ```
 /// # use pillars_protocol::tools::actor::*;
@@ -37,8 +39,8 @@ use std::time::Duration;
 pub struct StateSearch(Stages);
 
 impl StateSearch {
-    pub(crate) fn new(design: &Arc<Design>, before: Vec<Step>) -> Self {
-        Self(Stages::new(design.clone(), before))
+    pub(crate) fn new(design: &Arc<Design>, before: Vec<Step>, fuzz: Option<Fuzz>) -> Self {
+        Self(Stages { fuzz, ..Stages::new(design.clone(), before) })
     }
 
     /// Sets the most requests of all clients together. Each may go to any node that has clients.
@@ -160,6 +162,6 @@ impl Replay {
     /// A search that continues from the end of this run, after its pending syncs, and with its
     /// partition healed. Its bounds count only what happens from there on.
     pub fn search(&self) -> StateSearch {
-        StateSearch::new(&self.design, self.healed())
+        StateSearch::new(&self.design, self.healed(), None)
     }
 }

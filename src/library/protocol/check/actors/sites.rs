@@ -171,7 +171,9 @@ impl<'a> Sites<'a> {
     /// Whether a reaction leaves its node as it was, and tells no client anything.
     pub fn is_silent(&self, local: u32, reaction: usize) -> bool {
         let reaction = &self.reactions.all[reaction];
-        reaction.local == local && reaction.answers.is_empty() && !reaction.fails
+        let memory = |local: u32| self.reactions.locals[local as usize].memory;
+        let stays = reaction.passes.iter().all(|it| memory(*it) == memory(local));
+        reaction.local == local && stays && reaction.answers.is_empty() && !reaction.fails
     }
 
     /// The reactions of a state to a message that are eager.

@@ -2,6 +2,7 @@
 
 use super::deadlines::{Deadlines, Due};
 use super::histories::Histories;
+use super::memories::Memories;
 use super::network::Network;
 use super::result::SearchEnd;
 use super::sites::{Kind, Move, Sites};
@@ -47,6 +48,7 @@ pub(super) struct Space<'a> {
     pub network: Network,
     pub sites: Sites<'a>,
     pub histories: Histories<'a>,
+    pub memories: Memories,
     deadlines: Deadlines,
     prunes: &'a [Condition],
     goal: Option<&'a Goal>,
@@ -79,6 +81,7 @@ impl<'a> Space<'a> {
             network,
             sites: Sites::new(design, network),
             histories: Histories::new(design),
+            memories: Memories::default(),
             deadlines: Deadlines::default(),
             prunes,
             goal,
@@ -97,7 +100,8 @@ impl<'a> Space<'a> {
 
     /// The work of the reader's code and of the checker of histories, as the number of states that would take as long.
     pub fn effort(&self) -> usize {
-        2 * self.sites.reactions.all.len() + self.histories.effort() + self.tried / 2
+        let checks = self.histories.effort() + self.memories.effort();
+        2 * self.sites.reactions.all.len() + checks + self.tried / 2
     }
 
     /// Whether a condition can tell a node that is down from one that is silent.
@@ -347,7 +351,7 @@ impl<'a> Space<'a> {
     pub fn limit(&self, bytes: usize, limits: Limits) -> Option<SearchEnd> {
         pillars_core::interrupt::tick();
         let tables = self.histories.memory() + self.deadlines.memory() + self.views.memory();
-        let memory = bytes + self.sites.memory() + tables;
+        let memory = bytes + self.sites.memory() + self.memories.memory() + tables;
         // Tables that grow take half as much again for a while.
         let end = (memory + memory / 2 > limits.memory).then_some(SearchEnd::Memory);
         end.or((self.effort() > limits.effort).then_some(SearchEnd::States))

@@ -7,7 +7,7 @@ use super::network::Network;
 use super::path::steps;
 use super::progress::{Progress, Searches};
 use super::reactions::{Failure, READS_CLOCK};
-use super::result::{Bounds, Coverage, ModelCheck, ProgressBounds, SearchEnd};
+use super::result::{Bounds, Coverage, ModelCheck, ProgressBounds, Sample, SearchEnd};
 use super::rising::{Next, Rising};
 use super::space::{Limits, Space};
 use crate::actor::{Condition, Design, Goal};
@@ -22,7 +22,7 @@ use std::time::Duration;
 
 /// The default limits on states and on bytes, for bounds that are set and for bounds that rise.
 const SET: (usize, usize) = (10_000_000, 2_000_000_000);
-const RISING: (usize, usize) = (1_000_000, 500_000_000);
+pub(super) const RISING: (usize, usize) = (1_000_000, 500_000_000);
 
 /// The most searches with rising bounds, and the most states of one that is compared with those of lower bounds.
 const SEARCHES: usize = 2_000;
@@ -42,9 +42,16 @@ const EFFORT: usize = 300_000;
 /// The most ways in which the nodes together may choose when they start.
 const STARTS: usize = 10_000;
 
+/// The requests up to which bounds rise although none gets a reply: if timers may still help, and otherwise.
+const UNANSWERED: (usize, usize) = (2, 8);
+
+/// Fuzzes a system. It knows the type of the clients' object, which a search does not.
+pub(crate) type Fuzz = fn(&Arc<Design>) -> Sample;
+
 #[derive(Clone)]
 pub(crate) struct Stages {
     pub design: Arc<Design>,
+    pub fuzz: Option<Fuzz>,
     /// The steps from whose end the search continues, or none.
     pub before: Vec<Step>,
     pub bounds: Option<Bounds>,
@@ -65,6 +72,7 @@ struct Searched {
     coverage: Coverage,
     found: Option<Replay>,
     has_more_timeouts: bool,
+    has_reply: bool,
     /// The number of states apart from their crashes and timeouts, if it is small.
     distinct: Option<usize>,
 }
@@ -75,6 +83,7 @@ impl Stages {
         let goal = design.goal.clone();
         Self {
             design,
+            fuzz: None,
             before,
             bounds,
             ceiling: None,
@@ -104,8 +113,10 @@ impl Stages {
             None => self.rise(&mut space, &starts, limits)?,
         };
         let mut seen = Seen { sighted: space.sighted, ..space.sites.reactions.seen };
-        let (assumptions, successes) = (self.assumptions(&space), space.histories.successes());
-        let has_logs = space.sites.reactions.has_logs;
+        let (assumptions, successes) =
+            (space.network.described(design), space.histories.successes());
+        let (has_logs, sees_idle_steps) =
+            (space.sites.reactions.has_logs, space.memories.sees_idle_steps);
         let waits_in_vain = space.network.timers_wait && !space.has_been_quiet;
         drop(space);
         let has_failed = |it: &Coverage| matches!(it.end, SearchEnd::Flood | SearchEnd::Time);
@@ -149,7 +160,8 @@ impl Stages {
             || self.depth < usize::MAX
             || self.is_coarse
             || self.is_safety_only;
-        let evidence = Evidence { design, has_logs, progress: progress.as_ref(), is_bounded };
+        let evidence =
+            Evidence { design, has_logs, sees_idle_steps, progress: progress.as_ref(), is_bounded };
         let chance = progress.as_ref().filter(|it| it.met.relies_on_chance).map(|_| CHANCE);
         let reached = progress.as_ref().and_then(|it| it.complete);
         let check = ModelCheck {
@@ -157,18 +169,13 @@ impl Stages {
             searches,
             has_progress_with_crash: reached.is_some_and(|(allowance, ..)| allowance.crashes > 0),
             remarks: vec![],
+            details: vec![],
+            sampled: None,
             is_coarse: self.is_coarse,
             has_clients: design.object.has_clients(),
             properties: evidence.judgement(&gaps),
             progress: evidence.reach().zip(reached).map(|(reach, (allowance, _, pruned))| {
-                ProgressBounds {
-                    allowance,
-                    is_pruned: pruned > 0,
-                    sentences: format!(
-                        "{reach}.{}",
-                        chance.map_or_else(String::new, |it| format!(" {it}"))
-                    ),
-                }
+                ProgressBounds { allowance, is_pruned: pruned > 0, reach, chance }
             }),
             uncovered: evidence.excused(),
             never: if found.is_none() { gaps.never } else { vec![] },
@@ -254,7 +261,7 @@ impl Stages {
             let share = if is_coarse || is_only { share } else { share.min(estimate + all / 10) };
             let effort = space.effort();
             let own = Limits { states: share, effort: effort + share, is_coarse, ..limits };
-            let Searched { coverage, found, has_more_timeouts, distinct } =
+            let Searched { coverage, found, has_more_timeouts, has_reply, distinct } =
                 self.search(space, starts, bounds, own)?;
             let cost = coverage.states.max(space.effort() - effort).max(all / SEARCHES);
             limits.states = limits.states.saturating_sub(cost);
@@ -266,10 +273,13 @@ impl Stages {
             if end == SearchEnd::States && !is_coarse {
                 rising.retry(bounds, estimate);
             }
+            // Without a leader, for example, further requests are only refused or kept waiting.
+            let in_vain = if has_more_timeouts { UNANSWERED.0 } else { UNANSWERED.1 };
+            let may_request = has_clients && (has_reply || bounds.requests < in_vain);
             rising.add(
                 coverage,
                 distinct,
-                [has_clients, may_crash, has_more_timeouts],
+                [may_request, may_crash, has_more_timeouts],
                 [false, must_crash, false],
             );
             if !matches!(
@@ -301,8 +311,13 @@ impl Stages {
     ) -> Result<Searched, String> {
         let end = SearchEnd::Complete;
         let coverage = Coverage { bounds, states: 0, transitions: 0, pruned: 0, depth: 0, end };
-        let mut searched =
-            Searched { coverage, found: None, has_more_timeouts: false, distinct: Some(0) };
+        let mut searched = Searched {
+            coverage,
+            found: None,
+            has_more_timeouts: false,
+            has_reply: false,
+            distinct: Some(0),
+        };
         for (number, start) in starts.iter().enumerate() {
             let world = self.world(start);
             let coverage = &mut searched.coverage;
@@ -321,6 +336,7 @@ impl Stages {
             coverage.pruned += visited.pruned;
             coverage.depth = coverage.depth.max(visited.tree.depth);
             searched.has_more_timeouts |= visited.is_bounded;
+            searched.has_reply |= visited.has_reply;
             let is_compared = self.bounds.is_none() && coverage.states <= COMPARED;
             searched.distinct =
                 searched.distinct.filter(|_| is_compared).map(|it| it + visited.distinct(COUNTERS));
@@ -389,14 +405,5 @@ impl Stages {
         let short = Shrinker::shrunk(&self.design, &whole.steps, self.before.len(), EFFORT, &fails);
         let short = short.filter(|steps| is_found(&World::after(&self.design, steps, false)));
         Ok(Replay::of(&self.design, &short.unwrap_or(whole.steps)))
-    }
-
-    fn assumptions(&self, space: &Space) -> String {
-        let design = &self.design;
-        let mut text = space.network.described(design);
-        if !design.monitor.is_empty() {
-            text += " The actors' own properties are not checked.";
-        }
-        text
     }
 }

@@ -12,6 +12,8 @@ pub(super) struct Visited {
     pub end: SearchEnd,
     /// Whether a bound has kept a move from happening: that on timeouts, or that on faults.
     pub is_bounded: bool,
+    /// Whether a request has got a reply in some state.
+    pub has_reply: bool,
     /// For a coarse search, the outline of each state, and whether two states have had the same one.
     outlines: Slices<u32>,
     pub has_merged: bool,
@@ -30,6 +32,7 @@ impl Visited {
             pruned: 0,
             end: SearchEnd::Complete,
             is_bounded: false,
+            has_reply: false,
             outlines: Slices::default(),
             has_merged: false,
             features: Memo::default(),

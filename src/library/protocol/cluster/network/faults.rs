@@ -72,8 +72,8 @@ impl Machine<'_> {
                         Cause::Condition("paused".to_owned()),
                     );
                 }
-                let node = &mut self.nodes[*node];
-                node.paused = node.paused.max(during.end);
+                self.nodes[*node].paused = self.nodes[*node].paused.max(during.end);
+                self.has_changed(*node);
             }
         }
     }
@@ -107,6 +107,7 @@ impl Machine<'_> {
                 if let Some(recorder) = self.recorder.as_mut().filter(|_| is_over) {
                     recorder.begins(now, *node, Cause::Condition(String::new()));
                 }
+                self.has_changed(*node);
                 None
             }
         }

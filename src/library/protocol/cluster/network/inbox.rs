@@ -95,8 +95,8 @@ impl Inbox {
         in_service.into_iter().chain(std::iter::from_fn(|| self.take_next())).collect()
     }
 
-    pub fn has_changed(&mut self, now: f64) {
-        self.occupancy.set(now, self.waiting.len(), f64::from(self.in_service.is_some()));
+    pub fn has_changed(&mut self, now: f64, is_busy: bool) {
+        self.occupancy.set(now, self.waiting.len(), f64::from(is_busy));
     }
 
     fn drops(&mut self, seen: Seen) -> bool {

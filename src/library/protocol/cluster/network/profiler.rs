@@ -75,11 +75,16 @@ impl Profiler {
 
     /// Notes the kind of a message that has arrived. Returns whether an equal one has arrived on this link before.
     fn classify(&mut self, link: (usize, usize), message: u32, code: &dyn Nodes) -> bool {
-        let mut head = Head::default();
-        let fingerprint = code.identify(message, &mut head);
-        let kind = *self.heads.entry(head.0).or_insert_with(|| {
-            if self.kinds.len() < KINDS {
-                self.kinds.push(JobKind::Message(code.message(message)));
+        let (mut head, mut parts) = (Head::default(), Parts::default());
+        let is_enum = code.has_variants();
+        let fingerprint = code.identify(message, if is_enum { &mut head } else { &mut parts });
+        let name = if is_enum { head.0 } else { parts.name() };
+        let kind = *self.heads.entry(name).or_insert_with_key(|name| {
+            let sample = if is_enum { code.message(message) } else { name.clone() };
+            match self.kinds.len() {
+                ..KINDS => self.kinds.push(JobKind::Message(sample)),
+                KINDS => self.kinds.push(JobKind::Message("others".to_owned())),
+                _ => {}
             }
             self.kinds.len() - 1
         });
@@ -115,6 +120,45 @@ impl fmt::Write for Head {
     }
 }
 
+/// The beginning of the text of a message that is no enum, such as a pair, a struct or a string.
+#[derive(Default)]
+struct Parts(String);
+
+impl fmt::Write for Parts {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        self.0.push_str(text);
+        if self.0.len() < 2_000 { Ok(()) } else { Err(fmt::Error) }
+    }
+}
+
+impl Parts {
+    /// The names of the message and of its direct parts, as in `Packet-Ping` for `Packet { id: 7, body: Ping(1) }`. A string
+    /// stands for its first word.
+    fn name(&self) -> String {
+        let (mut names, mut open) = (vec![], vec![]);
+        let (mut is_quoted, mut wants_word) = (false, false);
+        for piece in self.0.split_inclusive(|it: char| !it.is_alphanumeric() && it != '_') {
+            let word = piece.trim_end_matches(|it: char| !it.is_alphanumeric() && it != '_');
+            let is_wrapper = ["Some", "None", "Request"].contains(&word);
+            let is_name = match is_quoted {
+                true => word.starts_with(char::is_alphabetic) && std::mem::take(&mut wants_word),
+                false => word.starts_with(char::is_uppercase) && !is_wrapper,
+            };
+            if is_name && open.iter().filter(|it| **it).count() <= 1 && !names.contains(&word) {
+                names.push(word);
+            }
+
+            match &piece[word.len()..] {
+                "\"" => (is_quoted, wants_word) = (!is_quoted, true),
+                "(" | "[" | "{" if !is_quoted => open.push(!is_wrapper),
+                ")" | "]" | "}" if !is_quoted => _ = open.pop(),
+                _ => {}
+            }
+        }
+        names.join("-")
+    }
+}
+
 impl Machine<'_> {
     /// Counts a job that has just arrived at a node, if the scenario is profiled.
     #[inline(always)]
@@ -138,5 +182,22 @@ impl Machine<'_> {
             }
         };
         profiler.work(node, profiler.kind_of(job)).arrives(now, cost, is_repeat);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_message_that_is_no_enum_is_named_after_its_parts() {
+        for (text, name) in [
+            ("(7, Hello)", "Hello"),
+            ("(Request(7), Append { last: Entry(1) })", "Append"),
+            ("Packet { id: 7, body: Some(Ping(Token(1))) }", "Packet-Ping"),
+            ("[Add(1), Add(2), Remove(1)]", "Add-Remove"),
+            ("\"ping Alice (7\"", "ping"),
+            ("7", ""),
+        ] {
+            assert_eq!(super::Parts(text.to_owned()).name(), name, "{text}");
+        }
     }
 }

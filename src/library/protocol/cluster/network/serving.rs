@@ -56,11 +56,14 @@ impl Machine<'_> {
         self.has_changed(node);
     }
 
-    fn has_changed(&mut self, node: usize) {
-        let (now, inbox) = (self.now(), &mut self.inboxes[node]);
-        inbox.has_changed(now);
+    /// Records the queue of a node, if it has one. A paused node keeps its job, but does not work on it.
+    pub(super) fn has_changed(&mut self, node: usize) {
+        let (now, is_running) = (self.now(), self.has_reached(self.nodes[node].paused));
+        let Some(inbox) = self.inboxes.get_mut(node) else { return };
+        let job = inbox.in_service.filter(|_| is_running).map(|it| it.job);
+        inbox.has_changed(now, job.is_some());
         if let Some(profiler) = &mut self.profiler {
-            profiler.serves(node, inbox.in_service.map(|it| it.job), now);
+            profiler.serves(node, job, now);
         }
     }
 
