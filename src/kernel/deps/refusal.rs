@@ -5,6 +5,9 @@ use serde_json::Value;
 /// How many features of a crate a message lists, the most similar first.
 const FEATURES: usize = 6;
 
+/// How many of a build script's last lines a message shows.
+const SCRIPT_LINES: usize = 30;
+
 /// Phrases in cargo's output that mean that it cannot reach the registry. Cargo has no exit code for this.
 const OFFLINE: [&str; 5] = [
     "Could not resolve host",
@@ -66,6 +69,21 @@ pub fn no_feature(package: &str, feature: &str, metadata: &Value) -> String {
     format!("`{package}` has no feature `{feature}`; {others}")
 }
 
+/// What a failed build script has said. That is where a crate names a library that the system lacks.
+fn build_script(said: &[String]) -> Option<String> {
+    let failed = |line| str::split_once(line, "failed to run custom build command for `");
+    let package = said.iter().find_map(|line| failed(line)?.1.split([' ', '`']).next())?;
+    let lines = said.iter().map(|line| line.trim()).skip_while(|line| !line.starts_with("--- std"));
+    let noise =
+        ["--- std", "cargo:rerun", "cargo::rerun", "note: run with", "warning: build failed"];
+    let lines: Vec<&str> = lines
+        .filter(|line| !line.is_empty() && !noise.iter().any(|it| line.starts_with(it)))
+        .collect();
+    let last = lines[lines.len().saturating_sub(SCRIPT_LINES)..].join("\n");
+    (!last.is_empty())
+        .then(|| format!("the build script of `{package}` has failed, and said:\n{last}"))
+}
+
 /// Cargo's error as one sentence.
 pub fn refusal(added: &str, said: &[String]) -> String {
     if said.iter().any(|line| line.contains("linker `cc` not found")) {
@@ -93,6 +111,9 @@ pub fn refusal(added: &str, said: &[String]) -> String {
         return format!(
             "{added} cannot be added: {package} needs Rust {rust}, which is later than the kernel's; ask for an older version of the crate, or install Pillars from source with that Rust"
         );
+    }
+    if let Some(failure) = build_script(said) {
+        return format!("{added} cannot be added: {failure}");
     }
     let errors = said.iter().map(|line| line.trim());
     let errors: Vec<&str> = errors
@@ -154,6 +175,15 @@ mod tests {
                 "{told}"
             );
         }
+    }
+
+    #[test]
+    fn a_failed_build_script_speaks_for_itself() {
+        let said = "error: failed to run custom build command for `tables v0.1.0 (/a/tables)`\n\nCaused by:\n  \
+                    process didn't exit successfully: `/internal/build` (exit status: 101)\n  --- stdout\n  \
+                    cargo:rerun-if-changed=build.rs\n\n  --- stderr\n  install libtables-dev";
+        let told = refusal("`wood`", &said.lines().map(str::to_owned).collect::<Vec<_>>());
+        assert!(told.ends_with("`tables` has failed, and said:\ninstall libtables-dev"), "{told}");
     }
 
     #[test]
