@@ -58,6 +58,9 @@ pub struct Reader {
 const BEGIN: &str = "EVCXR_BEGIN_CONTENT ";
 const END: &str = "EVCXR_END_CONTENT";
 
+/// The line after which evcxr shows the content at once.
+const FLUSH: &str = "EVCXR_FLUSH_OUTPUT";
+
 impl Reader {
     /// Parses a chunk of bytes from a pipe. Text is forwarded at once, even without a line feed, unless it could be the
     /// start of a message. Invalid UTF-8 becomes replacement characters.
@@ -87,7 +90,7 @@ impl Reader {
         let may_start = |at: usize, mark: &str| {
             self.partial[at..].iter().zip(mark.as_bytes()).all(|(byte, wanted)| byte == wanted)
         };
-        if self.block.is_some() || !self.inside && may_start(0, BEGIN) {
+        if self.block.is_some() || !self.inside && (may_start(0, BEGIN) || may_start(0, FLUSH)) {
             return 0;
         }
         let message = (0..self.partial.len()).find(|at| may_start(*at, MARK));
@@ -122,6 +125,9 @@ impl Reader {
                 line => lines.push(line.to_owned()),
             }
             return vec![];
+        }
+        if starts_line && text == FLUSH {
+            return self.take_media(false).into_iter().collect();
         }
         if let Some(mime) = text.strip_prefix(BEGIN).filter(|it| starts_line && it.contains('/')) {
             // Jupyter knows media types without parameters, such as `; charset=utf-8`.
@@ -307,6 +313,7 @@ mod tests {
             (format!("{html}{html}{own}"), "<html> = <b>\nx</b>, result <html> = <b>\nx</b>"),
             (format!("{}{own}", html.trim_end()), "result <html> = <b>\nx</b>"),
             ("EVCXR_BEGIN_CONTENT text/html\nx\n".to_owned(), "EVCXR_BEGIN_CONTENT text/html\nx\n"),
+            (format!("{html}{FLUSH}\nb"), "<html> = <b>\nx</b>, b"),
             ("EVCXR_BEGIN\n".to_owned(), "EVCXR_BEGIN\n"),
         ];
         for (output, expected) in cases {
