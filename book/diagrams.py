@@ -9,7 +9,7 @@ from typing import Any
 from urllib.parse import unquote
 
 from docutils import nodes
-from pillars_kernel.lectures.browser import loaded
+from pillars_kernel.lectures.browser import BrowserError, loaded
 from pillars_kernel.lectures.places import required_node_modules
 
 from book import ROOT
@@ -38,7 +38,11 @@ def draw(app: Any, document: Any, name: str) -> None:
 def drawings(texts: list[str]) -> list[str]:
     """All diagrams as SVG, or none. If one has a mistake, Mermaid says so in the reader's page."""
     files = {SCRIPT.name: SCRIPT.read_bytes(), "texts.js": f"const texts = {json.dumps(texts)};".encode()}
-    page = loaded((ROOT / "book/templates/diagrams.html").read_bytes(), files)
+    try:
+        page = loaded((ROOT / "book/templates/diagrams.html").read_bytes(), files)
+    except BrowserError as error:
+        print(f"The reader's browser will draw the diagrams, because {error}")
+        return []
     found = re.search('data-drawings="([^"]*)"', page)
     return [f'<div class="mermaid">{rounded(svg)}</div>' for svg in json.loads(unquote(found[1]))] if found else []
 

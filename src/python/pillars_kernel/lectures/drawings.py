@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from .browser import printed
+from .browser import BrowserError, printed
 from .places import node_modules
 
 # An output that is one drawing, as plotters' `evcxr_figure` writes it.
@@ -24,7 +24,7 @@ def printed_svg(svg: str) -> bytes | None:
     """A drawing as a PDF of its size. It is loaded as an image, which runs no script and fetches nothing."""
     if "xmlns=" not in svg:
         svg = svg.replace("<svg", '<svg xmlns="http://www.w3.org/2000/svg"', 1)
-    return printed(page("drawing.html"), {"drawing.svg": svg.strip().encode()})
+    return printed_page("drawing.html", {"drawing.svg": svg.strip().encode()})
 
 
 def printed_mermaid(diagram: str) -> bytes | None:
@@ -32,8 +32,12 @@ def printed_mermaid(diagram: str) -> bytes | None:
     if not (libraries := node_modules()):
         return None
     script = (libraries / "@mermaid-js/tiny/dist/mermaid.tiny.js").read_bytes()
-    return printed(page("diagram.html"), {"mermaid.tiny.js": script}, quote(diagram))
+    return printed_page("diagram.html", {"mermaid.tiny.js": script}, quote(diagram))
 
 
-def page(name: str) -> bytes:
-    return Path(__file__).with_name(name).read_bytes()
+def printed_page(name: str, files: dict[str, bytes], fragment: str = "") -> bytes | None:
+    """Without a browser that works, the article says that the drawing is missing."""
+    try:
+        return printed(Path(__file__).with_name(name).read_bytes(), files, fragment)
+    except BrowserError:
+        return None

@@ -5,7 +5,7 @@ from typing import Any
 from nbconvert.exporters import HTMLExporter, LatexExporter, PDFExporter, SlidesExporter
 from traitlets.config import Config
 
-from .browser import browser, printed
+from .browser import BrowserError, printed
 from .mistake import Mistake
 from .own_files import marked
 from .places import node_modules, templates
@@ -47,11 +47,11 @@ class HandoutPdf(WithOurTemplate, HTMLExporter):
     export_from_notebook = "Pillars handout"
 
     def from_notebook_node(self, nb: Any, resources: Any = None, **options: Any) -> tuple[bytes, Any]:
-        if not browser():
-            raise Mistake("a handout is printed by Chromium or Chrome: install one, or name it in PILLARS_BROWSER")
         page, resources = super().from_notebook_node(nb, resources, **options)
-        if not (pdf := printed(page.encode(), {})):
-            raise Mistake(f"{browser()} has not printed the handout: name another browser in PILLARS_BROWSER")
+        try:
+            pdf = printed(page.encode(), {})
+        except BrowserError as error:
+            raise Mistake(f"the handout is not printed, because {error}") from None
         resources["output_extension"] = ".pdf"
         return marked(pdf), resources
 
