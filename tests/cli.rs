@@ -293,6 +293,20 @@ fn the_doctor_names_a_cache_that_cannot_be_written() {
 }
 
 #[test]
+fn compiled_cells_are_private_unless_their_folder_is_shared_on_purpose() {
+    let dir = Folder::new("private");
+    let cells = dir.0.join("home/cells");
+    fs::create_dir_all(&cells).unwrap();
+    for (shared, mode) in [("home", 0o755), ("other", 0o700)] {
+        fs::set_permissions(&cells, fs::Permissions::from_mode(0o755)).unwrap();
+        let mut doctor = pillars(&dir, &["doctor"]);
+        doctor.env("PILLARS_HOME", dir.0.join("home")).env("PILLARS_SHARED", dir.0.join(shared));
+        doctor.output().unwrap();
+        assert_eq!(fs::metadata(&cells).unwrap().permissions().mode() & 0o777, mode, "{shared}");
+    }
+}
+
+#[test]
 fn a_python_that_is_too_old_or_has_no_venv() {
     let dir = Folder::new("python");
     let (bin, home) = (dir.0.join("bin"), dir.0.join("home"));

@@ -39,6 +39,7 @@ mod kernel;
 mod logging;
 pub mod non_finite;
 mod notebook;
+mod peers;
 mod queue;
 mod request_io;
 mod saved_moves;

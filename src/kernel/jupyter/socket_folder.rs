@@ -1,4 +1,4 @@
-//! Private folders for Unix sockets. Any user of the machine can subscribe to a kernel's TCP port, and read its cells and
+//! Private folders for Unix sockets. Except on Linux, any user of the machine can subscribe to a kernel's TCP port, and read its cells and
 //! outputs without the key.
 //!
 //! A folder is locked while it is in use. `pillars lab` and a course's `publish.py` name and lock theirs in the same way, so

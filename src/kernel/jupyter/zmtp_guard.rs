@@ -9,13 +9,15 @@
 
 use crate::client_identities::Names;
 use crate::frames::{Frames, Reason, Seen};
+use crate::peers;
 use pillars_unix::{UnixListener, UnixStream};
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc::{
     Receiver, Sender, UnboundedReceiver, UnboundedSender, channel, unbounded_channel,
 };
@@ -42,10 +44,8 @@ pub async fn serve(listener: Listener, name: &'static str, inner: PathBuf, names
         number += 1;
         let place = Place { name, inner: inner.clone(), names: names.clone(), number };
         let taken = match &listener {
-            Listener::Tcp(listener) => listener.accept().await.map(|(stream, _)| {
-                // The messages are short, and a client waits for each one.
-                let _ = stream.set_nodelay(true);
-                tokio::spawn(pass(stream, place));
+            Listener::Tcp(listener) => listener.accept().await.map(|(stream, peer)| {
+                tokio::spawn(admit(stream, peer, place));
             }),
             Listener::Unix(listener) => listener.accept().await.map(|(stream, _)| {
                 tokio::spawn(pass(stream, place));
@@ -65,6 +65,19 @@ struct Place {
     inner: PathBuf,
     names: Names,
     number: u64,
+}
+
+/// Forwards a connection over TCP, unless it belongs to another user of this machine.
+async fn admit(client: TcpStream, peer: SocketAddr, place: Place) {
+    let Ok(own) = client.local_addr() else { return };
+    let check = tokio::task::spawn_blocking(move || peers::is_welcome(own, peer));
+    if !check.await.unwrap_or(false) {
+        return log::warn!("refused a client of {} that another user runs, at {peer}", place.name);
+    }
+
+    // The messages are short, and a client waits for each one.
+    let _ = client.set_nodelay(true);
+    pass(client, place).await;
 }
 
 /// Forwards one connection until either side closes it or the client is disconnected.

@@ -51,13 +51,18 @@ pub fn cache_dir() -> Result<PathBuf, LibraryError> {
     Ok(home.join(caches).join("pillars/cells"))
 }
 
-/// Creates the cache folder. Compiled cells reveal a student's code, so only the owner may access the folder. If
-/// `PILLARS_HOME` is set, the folder gets default permissions, because it may be meant for sharing.
+/// Creates the cache folder. Compiled cells reveal their code, so only the owner may access the folder, unless it is in one of
+/// the [`shared_dirs`], which an operator fills on purpose.
 pub fn create_cache_dir(dir: &Path) -> std::io::Result<()> {
-    match set("PILLARS_HOME") {
-        Some(_) => std::fs::create_dir_all(dir),
-        None => pillars_unix::create_private_folder(dir),
+    if let Some(home) = set("PILLARS_HOME") {
+        std::fs::create_dir_all(&home)?;
+        let home = home.canonicalize()?;
+        if shared_dirs().any(|shared| shared.canonicalize().is_ok_and(|it| it == home)) {
+            return std::fs::create_dir_all(dir);
+        }
     }
+    pillars_unix::create_private_folder(dir)?;
+    std::fs::set_permissions(dir, pillars_unix::private_folder())
 }
 
 /// The root of the library's sources. It is `PILLARS_SOURCE` if that is set, else the sources installed with this

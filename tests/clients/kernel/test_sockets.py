@@ -1,4 +1,4 @@
-"""Other users of the machine cannot listen to the kernels that our commands start."""
+"""Other users of the machine cannot listen to our kernels."""
 
 import contextlib
 import json
@@ -16,6 +16,7 @@ import psutil
 import pytest
 import websocket
 from jupyter_client.kernelspec import get_kernel_spec
+from jupyter_client.manager import run_kernel
 from jupyter_client.session import Session
 from listening import listens
 from programs import ROOT
@@ -176,3 +177,11 @@ def test_a_kernel_refuses_keys_for_encryption(tmp_path, fields):
 
     assert ran.returncode == 1 and re.fullmatch(r"pillars: .*c\.json asks for encryption.*\n", ran.stderr)
     assert os.listdir(tmp_path) == ["c.json"]
+
+
+@pytest.mark.skipif(sys.platform != "linux" or os.geteuid() != 0, reason="only root can run a client as another user")
+def test_a_kernel_on_tcp_greets_its_own_user_and_refuses_another():
+    with run_kernel(kernel_name="pillars") as client:
+        greeting = ["/bin/bash", "-c", f"head -c 10 < /dev/tcp/127.0.0.1/{client.iopub_port}"]
+        heard = [subprocess.check_output(greeting, user=user, cwd="/", timeout=PATIENCE) for user in (0, 61001)]
+    assert list(map(len, heard)) == [10, 0]

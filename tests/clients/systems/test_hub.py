@@ -148,6 +148,9 @@ class Hub(unittest.TestCase):
         os.environ["RUSTUP_HOME"] = "/usr/local/rustup"
         # Where root has installed it, nobody else may look.
         os.environ["PATH"] = f"{tools}/bin:{os.environ['PATH']}"
+        # The operator shares these cells on purpose.
+        os.environ["PILLARS_SHARED"] = str(SHARED)
+        (SHARED / "cells").chmod(0o755)
         kernels = os.environ["JUPYTER_DATA_DIR"]
         open_the_way(tools, sys.prefix, sys.base_prefix, ROOT, SHARED, kernels)
         accounts(self.home)

@@ -1,6 +1,6 @@
 """Written by `pillars lab`. Gives each kernel of Pillars its sockets in a private folder.
 
-Any user of the machine can subscribe to a kernel's TCP port, and read its cells and outputs. Jupyter's own setting
+Other users can subscribe to the TCP ports of most kernels, and read the cells and outputs. Jupyter's own setting
 `transport` would put the sockets below the home folder, whose path may be too long for them, and would also apply to
 kernels that need TCP. A subclass would conflict with any that the user has chosen, so two methods are wrapped instead.
 """
