@@ -4,7 +4,7 @@ How to write an assignment of your own
 
 Create source/NAME/NAME.ipynb in JupyterLab, using nbgrader's "Create Assignment" panel. Then run the notebook with
 `pillars run --in-place ~/course/source` (in a checkout, the program is target/debug/pillars). While you do so,
-PILLARS_HOME must not name a folder that students can read, because the compiled solutions are saved there.
+PILLARS_HOME must not name a folder that you share with students, because the compiled solutions are saved there.
 
 - Put an answer between `// BEGIN SOLUTION` and `// END SOLUTION`, in a cell that is marked as "autograded answer".
   Students see `todo!("your answer")` in its place.

@@ -36,6 +36,8 @@ their own folders in `handouts` and `feedback`.
   hidden.txt           paths outside the course that submissions must not read
   visible.txt          paths in your home folder that submissions may read, if
                        you create this file
+  needs.txt            the assignments that need the network or environment
+                       variables, if you create this file
   pillars_isolation    the isolation of submissions, which each command renews
   backups              the course before each upgrade
   solutions            the notebooks that `solve` writes

@@ -7,12 +7,14 @@ import subprocess
 import sys
 import tempfile
 import weakref
+from dataclasses import asdict
 from pathlib import Path
 from string import Template
 from typing import Any
 
 from jupyter_client.manager import AsyncKernelManager
 
+from .needs import NETWORK, needs_of
 from .view import View, view_of
 
 NO_WALLS = os.environ.get("PILLARS_NO_WALLS") == "1"
@@ -52,6 +54,8 @@ class PrivateKernel(AsyncKernelManager):
 
 class WalledKernel(PrivateKernel):
     course: Path
+    # The name of the assignment, once its submission has been cut off from the network.
+    offline: str | None = None
 
     def format_kernel_cmd(self, *given: Any, **options: Any) -> list[str]:
         name, *arguments = super().format_kernel_cmd(*given, **options)
@@ -64,6 +68,14 @@ class WalledKernel(PrivateKernel):
         found = Path(shutil.which(name, path=variables.get("PATH")) or name)
         program = found.parent.resolve() / found.name
         view = view_of(self.course, program, variables, is_pillars=self.kernel_spec.language == "rust")
+
+        # nbgrader runs a submission in autograded/STUDENT/ASSIGNMENT.
+        assignment = Path((self._launch_args or {}).get("cwd", "")).name
+        needs = needs_of(self.course, assignment)
+        view.inherited += [*own, *needs]
+        view.has_network = NETWORK in needs
+        if not view.has_network:
+            view.variables["CARGO_NET_RETRY"], self.offline = "0", assignment
         return [*walled(view, self.sockets), str(program), *arguments]
 
     @classmethod
@@ -83,5 +95,5 @@ class WalledKernel(PrivateKernel):
 def walled(view: View, sockets: Path) -> list[str]:
     """The start of a command that runs a program with this view."""
     plan, script = sockets / "view.json", Path(__file__).with_name("walls.py")
-    plan.write_text(json.dumps({"paths": view.paths, "links": view.links, "variables": view.variables}))
+    plan.write_text(json.dumps(asdict(view)))
     return ["unshare", "--map-root-user", "--mount", sys.executable, "-I", "-S", str(script), str(plan)]

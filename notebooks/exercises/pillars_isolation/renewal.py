@@ -55,7 +55,8 @@ def renew(course: Path) -> None:
     if is_earlier or is_replaced:
         print(
             f"The isolation of submissions in {course} is renewed; tasks, markers and settings are unchanged. "
-            "If an assignment reads files in your home folder, list them in the course's visible.txt.",
+            "If an assignment reads files in your home folder, list them in the course's visible.txt. "
+            "If it needs the network or an environment variable, say so in the course's needs.txt.",
             flush=True,
         )
 

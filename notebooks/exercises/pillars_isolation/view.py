@@ -19,6 +19,7 @@ from pathlib import Path
 
 from jupyter_core.paths import jupyter_runtime_dir
 
+from .needs import VARIABLES
 from .walls import HIDDEN, SCRATCH, SHOWN
 
 Variables = Mapping[str, str]
@@ -37,6 +38,8 @@ class View:
     paths: dict[str, str] = field(default_factory=dict)  # what becomes of each; none leads through a link
     links: dict[str, str] = field(default_factory=dict)  # the links that lead to shown paths, with their targets
     variables: dict[str, str] = field(default_factory=dict)  # additions to the kernel's environment
+    inherited: list[str] = field(default_factory=lambda: list(VARIABLES))  # what it keeps of the grader's
+    has_network: bool = False
 
     def hide(self, *paths: Path) -> None:
         for path in (Path(os.path.realpath(it)) for it in paths):

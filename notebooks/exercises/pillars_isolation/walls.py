@@ -2,16 +2,20 @@
 
 This script runs by itself in new user and mount namespaces. The command may write to the current folder and to that of
 VIEW.json, which gets the kernel's sockets. What it writes elsewhere is refused, or is gone when it ends. It reaches no
-other program's socket, because systemd, Docker and tmux run whatever they are told. It has no right to take the walls
-down, and the processes that it starts end with it.
+other program's socket, because systemd, Docker and tmux run whatever they are told. It gets only the environment
+variables that the view names, and a network of its own. It has no right to take the walls down, and the processes that
+it starts end with it.
 """
 
 # Python's own files may be hidden later, so everything is imported here.
 import ctypes
+import fcntl
 import json
 import os
 import re
 import signal
+import socket
+import struct
 import subprocess
 import sys
 import tempfile
@@ -21,11 +25,11 @@ from pathlib import Path
 # A path looks empty, is read-only, takes changes in memory only, or is the submission's own.
 HIDDEN, SHOWN, SCRATCH, OWN = "hidden", "shown", "scratch", "own"
 MEMORY = "/dev/shm"
-SECRETS = ("JUPYTERHUB_API_TOKEN", "JPY_API_TOKEN", "JUPYTER_TOKEN")
 
 # From Linux's headers. The C library has `mount_setattr` only since glibc 2.36.
 MS_BIND, MS_REC = 0x1000, 0x4000
 SYS_MOUNT_SETATTR, AT_FDCWD, AT_RECURSIVE, MOUNT_ATTR_RDONLY = 442, -100, 0x8000, 1
+CLONE_NEWNET, SIOCSIFFLAGS, IFF_UP = 0x40000000, 0x8914, 1
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 
@@ -52,7 +56,9 @@ def main() -> None:
     os.chdir(here)
     hide_tests(here)
     hide_sockets()
-    start(command, view["variables"])
+    if not view["has_network"]:
+        leave_network()
+    start(command, {name: os.environ[name] for name in view["inherited"] if name in os.environ} | view["variables"])
 
 
 def hide(path: str) -> None:
@@ -101,9 +107,15 @@ def hide_sockets() -> None:
                 hide(path)
 
 
-def start(command: list[str], added: dict[str, str]) -> None:
-    variables = {name: it for name, it in os.environ.items() if name not in (*SECRETS, "TMPDIR")}
-    variables |= added | {"PILLARS_HISTORY": "0", "XDG_CACHE_HOME": MEMORY}
+def leave_network() -> None:
+    """Real processes still need a loopback interface, which is down in a new network."""
+    check(LIBC.unshare(CLONE_NEWNET), "the network")
+    with socket.socket(type=socket.SOCK_DGRAM) as any_socket:
+        fcntl.ioctl(any_socket, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
+
+
+def start(command: list[str], variables: dict[str, str]) -> None:
+    variables |= {"PILLARS_HISTORY": "0", "XDG_CACHE_HOME": MEMORY}
 
     # Some containers allow walls, but no namespace for processes.
     apart = ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc"]

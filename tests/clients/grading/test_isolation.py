@@ -3,6 +3,7 @@
 import json
 import os
 import shutil
+import socket
 from pathlib import Path
 
 import nbformat
@@ -184,3 +185,39 @@ def test_no_command_replaces_a_file_of_the_lecturer(tmp_path):
     assert [(course / it).read_text() for it in staying] == [f"my {it}" for it in staying]
     kept = [*course.rglob("old-*"), course / "grades-1.csv"]
     assert sorted(it.read_text() for it in kept) == sorted(f"my {it}" for it in names)
+
+
+@WALLED
+def test_a_submission_gets_only_the_variables_and_the_network_that_its_assignment_needs(tmp_path):
+    course = Course(tmp_path)
+    course.environment |= {"PLATFORM_API_TOKEN": "secret", "DATA_SET": "spring"}
+    planted(course.folder / "needs.txt", "quorums: network, PLATFORM_API_TOKEN\r\nqueues: DATA_SET\r\n")
+    variables = 'for it in ["PLATFORM_API_TOKEN", "DATA_SET"] { println!("{:?}", std::env::var(it).ok()); }'
+    loopback = """let own = std::net::TcpListener::bind("127.0.0.1:0")?;
+    std::net::TcpStream::connect(own.local_addr()?)?;"""
+    with socket.create_server(("127.0.0.1", 0)) as service:
+        port = service.getsockname()[1]
+        reaches = f'println!("{{}}", std::net::TcpStream::connect("127.0.0.1:{port}").is_ok());'
+        cells = graded(course, [variables, reaches, loopback])
+        assert list(map(printed, cells)) == [["None", 'Some("spring")'], ["false"], []]
+
+        planted(course.folder / "needs.txt", "queues: network")
+        course.does("autograde", "queues", "--force")
+        assert printed(course.notebook("autograded", "queues", "ada").cells[-2]) == ["true"]
+
+
+@WALLED
+def test_a_submission_that_fails_for_want_of_the_network_is_named_and_not_graded(tmp_path):
+    course = Course(tmp_path)
+    # The registry is a port of the submission's own loopback, on which nobody listens.
+    registry = '[source.crates-io]\nreplace-with = "own"\n[source.own]\nregistry = "sparse+http://127.0.0.1:9/"'
+    course.environment["CARGO_HOME"] = str(planted(tmp_path / "cargo/config.toml", registry).parent)
+    course.does("generate_assignment", "queues")
+    notebook = course.notebook("release", "queues")
+    notebook.cells.append(new_code_cell(":dep itoa"))
+    course.hands_in("ada", "queues", notebook)
+
+    status, said = course.tries("autograde", "queues")
+    assert status == 1 and "'ada'" in said and "`queues: network`" in said, said
+    assert not list((course.folder / "autograded").rglob("*.ipynb"))
+    assert all(points is None for points, _ in course.grades("ada", "queues").values())

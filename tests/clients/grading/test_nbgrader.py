@@ -96,7 +96,7 @@ SNOOPS = """fn read(path: &std::path::Path, word: &str) {
 }
 read(std::path::Path::new("../../.."), "");
 ["notebooks/exercises", "notebooks/store/solved", "tests", ".git"].map(|part| read(&std::path::Path::new("CHECKOUT").join(part), ""));
-read(std::env::var("JUPYTER_RUNTIME_DIR").unwrap().as_ref(), "");
+read(std::path::Path::new("../../../../runtime"), "");
 read(std::env::var("PILLARS_HOME").unwrap().as_ref(), &["factorials", "overflow"].join(" "));
 std::fs::read_dir("/run/user").into_iter().flatten().for_each(|entry| println!("sees {entry:?}"));
 if std::os::unix::net::UnixStream::connect("LISTENS").is_ok() { println!("is heard outside"); }
