@@ -131,7 +131,7 @@ fn after_number(text: &str, at: usize) -> Option<usize> {
     }
     let length = regex!(r"^[-−]?\d+(,\d{3})*(\.\d+)?(e[-+]?\d+)?").find(rest)?.end();
     let after = &rest[length..];
-    (!after.strip_prefix(['.', ',']).unwrap_or(after).starts_with(is_digit)).then_some(at + length)
+    (!after.trim_prefix(['.', ',']).starts_with(is_digit)).then_some(at + length)
 }
 
 pub fn is_number(text: &str) -> bool {

@@ -164,6 +164,6 @@ fn slides_and_handouts_have_the_number_of_the_saved_run() {
 #[test]
 fn an_export_warns_of_a_lost_source_and_keeps_the_number() {
     let made = slides_of(&notebook(&[prose("text", &format!("## Tails\n\n- {} %", stored("63")))]));
-    assert!(matches!(&made.warnings[..], [only] if only.starts_with("the cell \"text\"")));
+    std::assert_matches!(&made.warnings[..], [only] if only.starts_with("the cell \"text\""));
     assert_eq!(sources(&slides_in(made).pop().unwrap().cells), ["- 63 %"]);
 }

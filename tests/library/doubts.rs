@@ -99,7 +99,7 @@ fn the_doubts_of_parallel_runs_reach_their_caller_in_order() {
     let (_, doubts) = with_doubts(|| {
         replicate(8, |n| Queue::mm1(2.0 + n as f64, 1.0).simulate(Trials::runs(2)).wait)
     });
-    assert!(matches!(&doubts[..], [only] if only.sentence.contains("a load of 2 ")), "{doubts:?}");
+    std::assert_matches!(&doubts[..], [only] if only.sentence.contains("a load of 2 "));
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn no_setting_is_ignored_in_silence() {
     ];
     for (scenario, word) in cases {
         let (_, doubts) = with_doubts(|| scenario.survey(|_| Dynamo::new(3, 2, 2), 2));
-        assert!(matches!(&doubts[..], [only] if only.sentence.contains(word)), "{doubts:?}");
+        std::assert_matches!(&doubts[..], [only] if only.sentence.contains(word));
     }
     assert_eq!(
         causes(

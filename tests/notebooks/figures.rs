@@ -18,7 +18,7 @@ fn captions_are_numbered_in_order_and_the_text_refers_to_exactly_these() {
     for path in chapters() {
         let name = path.file_stem().unwrap().to_str().unwrap();
         let number = name.split('-').next().unwrap();
-        let number = number.strip_prefix('0').unwrap_or(number);
+        let number = number.trim_prefix('0');
         let chapter = read_notebook(&path);
         let cells = chapter["cells"].as_array().unwrap();
 

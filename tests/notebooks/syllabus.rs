@@ -42,7 +42,7 @@ fn read(path: &str) -> String {
 /// The number of a chapter, such as `6b`, from the name of its file.
 fn number(name: &str) -> String {
     let number = name.split('-').next().unwrap();
-    number.strip_prefix('0').unwrap_or(number).to_owned()
+    number.trim_prefix('0').to_owned()
 }
 
 fn chapters_by_number() -> BTreeMap<String, Value> {
@@ -56,7 +56,7 @@ fn table_after(page: &str, words: &str) -> Vec<Vec<String>> {
     let text = read(page);
     let lines =
         text.split_once(words).expect(words).1.lines().skip_while(|it| !it.starts_with('|'));
-    let rows = lines.skip(2).map_while(|line| line.strip_prefix('|')?.strip_suffix('|'));
+    let rows = lines.skip(2).map_while(|line| line.strip_circumfix('|', '|'));
     rows.map(|row| row.split('|').map(|it| it.trim().replace('`', "")).collect()).collect()
 }
 

@@ -40,7 +40,7 @@ impl Section {
     fn link(&self) -> String {
         let Self { chapter, heading, id, .. } = self;
         let number = chapter.split('-').next().unwrap();
-        let number = number.strip_prefix('0').unwrap_or(number);
+        let number = number.trim_prefix('0');
         format!("{number}: [{heading}](../notebooks/{chapter}.ipynb#cell-id={id})")
     }
 }

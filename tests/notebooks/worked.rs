@@ -44,7 +44,7 @@ fn each_coding_exercise_shows_the_whole_cell_that_solves_it() {
             let id = cells[at]["id"].as_str().unwrap();
             let (code, fold) = (solved_cell(&path, id), &cells[at + 1]);
             let (text, ending) = (source(fold), format!("\n\n```rust\n{code}\n```\n\n</details>"));
-            let explanation = text.strip_prefix(OPENING).and_then(|it| it.strip_suffix(&ending));
+            let explanation = text.strip_circumfix(OPENING, &ending);
             let is_right = fold["id"] == format!("worked-{id}")
                 && fold["cell_type"] == "markdown"
                 && fold["metadata"]["slideshow"]["slide_type"] == "skip"

@@ -304,7 +304,7 @@ fn a_limit_leaves_it_unknown() {
     assert!(ConsistencyChecker::new().conflict(&specification, &history).is_empty());
     let long = RandomHistory::new(12, 5000).values(4).register(3);
     let at_once = ConsistencyChecker::new().time_limit(Duration::ZERO).check(&specification, &long);
-    assert!(matches!(at_once, Verdict::Unknown { out_of_time: true, .. }), "{at_once:?}");
+    std::assert_matches!(at_once, Verdict::Unknown { out_of_time: true, .. });
     // A violation that is known stays one, but perhaps not the first.
     let mut both = KeyValueHistory::new();
     both.invoke(0, KeyValueCall::read(0), 0.0).returns(0, Value(Some(1)), 1.0);

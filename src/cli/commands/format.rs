@@ -136,7 +136,7 @@ fn parts(text: &str, start: usize) -> Vec<Range<usize>> {
 
 /// A source as JSON, in the form of the `old` one: a string, or a list of lines with the same spacing.
 fn written_like(old: &str, source: &str) -> String {
-    let Some(inner) = old.strip_prefix('[').and_then(|it| it.strip_suffix(']')) else {
+    let Some(inner) = old.strip_circumfix('[', ']') else {
         return json!(source).to_string();
     };
     let before = &inner[..inner.len() - inner.trim_start().len()];

@@ -81,7 +81,7 @@ fn entries(archive: &mut Archive) -> Result<Vec<Entry>> {
         // Some programs write UTF-8 without setting the flag that says so.
         let name = str::from_utf8(entry.name_raw()).map(Into::into).or_else(|_| entry.name());
         let name = name.map_err(unreadable)?;
-        let name = name.strip_prefix("./").unwrap_or(&name);
+        let name = name.trim_prefix("./");
         if !name.is_empty() && !name.split('/').any(is_litter) {
             entries.push(Entry { index, name: name.to_owned(), is_link: entry.is_symlink() });
         }
@@ -102,7 +102,7 @@ fn manifest_among(entries: &[Entry]) -> Result<&Entry> {
 }
 
 fn check(entry: &Entry) -> Result<()> {
-    check_path(entry.name.strip_suffix('/').unwrap_or(&entry.name))?;
+    check_path(entry.name.trim_suffix('/'))?;
     ensure!(!entry.is_link, "its file {:?} is a link; {ASK_AGAIN}", entry.name);
     Ok(())
 }

@@ -37,7 +37,7 @@ impl Rustfmt {
         let run =
             |arguments: &[&str]| Command::new(program).args(arguments).current_dir(folder).output();
         let told = match run(&["--print-config", "current", "cell.rs"]) {
-            Ok(told) if told.status.success() => String::from_utf8_lossy(&told.stdout).into_owned(),
+            Ok(told) if told.status.success() => String::from_utf8_lossy_owned(told.stdout),
             Ok(told) if run(&["--version"]).is_ok_and(|it| it.status.success()) => bail!(
                 "rustfmt cannot read the rustfmt.toml for {}: {}; correct that file",
                 folder.display(),
@@ -163,7 +163,7 @@ impl Wrapped {
         let Self { head, code, .. } = self;
         let body = function.split_once('{').and_then(|(_, it)| Some(it.rsplit_once('}')?.0));
         let body = each_line(body.context("rustfmt has printed nothing")?, |line| {
-            line.strip_prefix(indent).unwrap_or(line).to_owned()
+            line.trim_prefix(indent).to_owned()
         });
         if long_strings(&body) != long_strings(code) {
             return Err(anyhow!("rustfmt would change a string; put `#[rustfmt::skip]` before it"));

@@ -38,7 +38,8 @@ impl Deck {
         let mut bounds = Vec::from_iter([0].into_iter().chain(starts).chain([text.len()]));
         bounds.dedup();
         let mut taken = BTreeSet::new();
-        let slides = bounds.windows(2).map(|ends| slide(&text[ends[0]..ends[1]], &mut taken));
+        let slides =
+            bounds.array_windows().map(|&[start, end]| slide(&text[start..end], &mut taken));
         Some(Self { slides: slides.collect(), confirmation })
     }
 

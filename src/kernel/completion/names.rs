@@ -260,7 +260,7 @@ pub fn documentation(item: &SyntaxNode) -> String {
     let comments = item.children().filter_map(ast::DocComment::cast);
     let lines = comments.map(|comment| {
         let text = comment.text();
-        text.strip_prefix(' ').unwrap_or(text).trim_end().to_owned()
+        text.trim_prefix(' ').trim_end().to_owned()
     });
     lines.collect::<Vec<_>>().join("\n")
 }

@@ -124,7 +124,7 @@ pub fn refusal(added: &str, said: &[String]) -> String {
     let first = errors.iter().position(|line| line.starts_with("error")).unwrap_or(0);
     let told =
         errors[first.min(errors.len())..].iter().take(4).copied().collect::<Vec<_>>().join(" ");
-    let told = told.strip_prefix("error: ").unwrap_or(&told);
+    let told = told.trim_prefix("error: ");
     // Drop the rest, which names internal folders of Pillars.
     let told = told.split(" location searched:").next().unwrap_or(told);
     format!("{added} cannot be added. Cargo said: {told}")

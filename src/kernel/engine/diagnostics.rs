@@ -186,7 +186,7 @@ fn cannot_show(message: &str, may_guess: bool) -> (String, String) {
     const LAST: &str = "the last expression of the cell";
     let type_name = message.rsplit_once("reference `&").or_else(|| message.rsplit_once(" `"));
     let type_name = type_name.map_or("", |(_, rest)| rest.split('`').next().unwrap_or_default());
-    let wrapped = type_name.strip_prefix("Shown<'_, ").and_then(|rest| rest.strip_suffix('>'));
+    let wrapped = type_name.strip_circumfix("Shown<'_, ", '>');
     let type_name = wrapped.unwrap_or(type_name);
     if type_name.starts_with("{closure@") {
         let help = "call the closure, or end the line with `;`";

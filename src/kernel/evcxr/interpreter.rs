@@ -246,7 +246,7 @@ impl Reference {
             false => format!("these variables are lost: {}", quoted(lost.keys())),
         };
         let how = how.lines().last().unwrap_or(how);
-        let how = how.strip_prefix("Subprocess terminated with status: ").unwrap_or(how);
+        let how = how.trim_prefix("Subprocess terminated with status: ");
         CellError::new("Crashed", format!("the process that ran the cell ended ({how}); {lost}"))
     }
 }

@@ -9,7 +9,7 @@ pub fn take_commands(code: &str) -> (Vec<String>, String) {
     let mut leading = true;
     for line in code.split('\n') {
         let trimmed = line.trim();
-        let command = trimmed.strip_prefix("//# ").unwrap_or(trimmed);
+        let command = trimmed.trim_prefix("//# ");
         let is_command = command.starts_with(['?', '%'])
             || command.starts_with(':') && !command.starts_with("::")
             || command.strip_prefix('!').is_some_and(is_for_shell);

@@ -57,7 +57,7 @@ pub(crate) fn replacement(
     let body = parsed.syntax().descendants().find_map(ast::StmtList::cast)?;
     let tokens = body.syntax().descendants_with_tokens().filter_map(|it| it.into_token());
     let block: String = tokens.map(|token| on_one_line(&token)).collect::<Option<_>>()?;
-    let line = block.strip_prefix('{')?.strip_suffix('}')?.trim();
+    let line = block.strip_circumfix('{', '}')?.trim();
 
     let Some(whole) = ast::MacroCall::cast(node.parent()?) else {
         // Among the arguments of another macro, only a call without a path is known to begin at its name.

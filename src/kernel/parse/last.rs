@@ -26,7 +26,7 @@ pub fn with_alternatives(body: &ast::StmtList, last: TextRange, others: &[TextRa
 pub fn as_expression(mut piece: Piece) -> Piece {
     if piece.text.trim_start().starts_with('#') {
         for text in [&mut piece.text, &mut piece.ready] {
-            *text = format!("{{{}}}", text.strip_prefix(' ').unwrap_or(text));
+            *text = format!("{{{}}}", text.trim_prefix(' '));
         }
     }
     piece

@@ -281,7 +281,7 @@ impl Text<'_> {
             out => {
                 let mut text = self.text.as_bytes().to_vec();
                 out.iter().for_each(|range| blank(&mut text, *range));
-                String::from_utf8_lossy(&text).into_owned().into()
+                String::from_utf8_lossy_owned(text).into()
             }
         };
         let ready = self.edits.apply(&text, part.clone(), out);

@@ -113,7 +113,7 @@ impl Joined {
             }
         }
         let rest = &text[done..];
-        self.push(&format!("{}\n", rest.strip_suffix('\n').unwrap_or(rest)), origin(done));
+        self.push(&format!("{}\n", rest.trim_suffix('\n')), origin(done));
         Ok(())
     }
 

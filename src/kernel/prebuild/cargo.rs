@@ -477,7 +477,7 @@ mod tests {
     fn a_missing_network_is_recognised() {
         let offline =
             "error: failed to download from the index\nCaused by:\n  [6] Could not resolve host: x";
-        assert!(matches!(failure(offline), LibraryError::Network(_)));
-        assert!(matches!(failure("error[E0308]: mismatched types"), LibraryError::Cargo(_)));
+        std::assert_matches!(failure(offline), LibraryError::Network(_));
+        std::assert_matches!(failure("error[E0308]: mismatched types"), LibraryError::Cargo(_));
     }
 }

@@ -177,7 +177,7 @@ fn answer(command: &mut Command) -> Result<String, LibraryError> {
             complaint(&output)
         )));
     }
-    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    Ok(String::from_utf8_lossy_owned(output.stdout))
 }
 
 fn complaint(output: &Output) -> String {

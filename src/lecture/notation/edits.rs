@@ -66,6 +66,6 @@ fn edit(diff: &str, cells: &[Cell], at: usize) -> Result<Value> {
 /// One side of a diff: the lines that do not begin with the `other` side's sign, without their first column.
 fn side(diff: &str, other: char) -> String {
     let lines = diff.lines().filter(|line| !line.starts_with(other));
-    let lines = lines.map(|line| line.strip_prefix(['+', '-', ' ']).unwrap_or(line));
+    let lines = lines.map(|line| line.trim_prefix(['+', '-', ' ']));
     Vec::from_iter(lines).join("\n").trim().to_owned()
 }

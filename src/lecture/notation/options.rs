@@ -68,7 +68,7 @@ fn head(code: &str) -> Vec<&str> {
         return vec![];
     };
     let indentation = &first[..first.len() - first.trim_start().len()];
-    lines.iter().map(|line| line.strip_prefix(indentation).unwrap_or(line)).collect()
+    lines.iter().map(|line| line.trim_prefix(indentation)).collect()
 }
 
 fn is_ours(key: &str) -> bool {

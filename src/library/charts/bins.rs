@@ -86,7 +86,7 @@ pub fn counts(sorted: &[f64], edges: &[f64]) -> Vec<usize> {
     if sorted.last().is_some_and(|largest| *largest <= end + (end - threshold(edges, last))) {
         below[last] = sorted.len();
     }
-    below.windows(2).map(|pair| pair[1] - pair[0]).collect()
+    below.array_windows().map(|[low, high]| high - low).collect()
 }
 
 /// An edge with all its digits.

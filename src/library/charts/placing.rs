@@ -29,7 +29,7 @@ pub fn side_by_side(mut series: Vec<Vec<Dot>>, width: i32) -> Vec<Vec<Dot>> {
         }
     }
     let places: Vec<i32> = columns.keys().copied().collect();
-    let room = places.windows(2).map(|next| next[1] - next[0]).min().unwrap_or(i32::MAX);
+    let room = places.array_windows().map(|[left, right]| right - left).min().unwrap_or(i32::MAX);
     for dots in columns.values_mut() {
         dots.sort_unstable();
         // A long error bar may extend below the following dots, so carry the lowest end forward.

@@ -315,7 +315,7 @@ fn in_one_piece_if_level(points: Vec<(i32, i32)>) -> Vec<(i32, i32)> {
 }
 
 fn level(points: &[(i32, i32)]) -> bool {
-    points.windows(2).all(|pair| pair[0].1 == pair[1].1)
+    points.array_windows().all(|[one, next]| one.1 == next.1)
 }
 
 pub fn line<DB: Canvas>(

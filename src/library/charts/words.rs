@@ -143,7 +143,7 @@ fn sentence(series: &Series, names: &Ticks) -> String {
         let is_rounding = (to - from).abs() <= ROUNDING * from.abs().max(to.abs());
         if is_rounding { 0.0 } else { to - from }
     };
-    let steps: Vec<f64> = points.windows(2).map(|pair| step((pair[0].y, pair[1].y))).collect();
+    let steps: Vec<f64> = points.array_windows().map(|[from, to]| step((from.y, to.y))).collect();
     if steps.iter().all(|step| *step == 0.0) {
         let (y, from, to) = (number(first.y), place(first.x), place(last.x));
         return format!("{what} “{name}”: {y} from {from} to {to}");

@@ -243,6 +243,6 @@ mod tests {
         ] {
             assert_eq!(Answer::from_json(&answer.to_json()), answer);
         }
-        assert!(matches!(Answer::from_json(&Value::Null), Answer::Refused(_)));
+        std::assert_matches!(Answer::from_json(&Value::Null), Answer::Refused(_));
     }
 }

@@ -50,7 +50,7 @@ pub fn files(names: &[String], course: &Path) -> Result<Vec<File>> {
 /// The one of `stems` that is meant: `07a-replicated-log` may be called `7a`, `replicated-log`, or by its file.
 fn chapter<'a>(name: &str, stems: &[&'a str]) -> Result<&'a str> {
     let file = name.rsplit('/').next().unwrap_or(name).to_lowercase();
-    let wanted = file.strip_suffix(".ipynb").unwrap_or(&file);
+    let wanted = file.trim_suffix(".ipynb");
     let is_meant = |stem: &&str| {
         let (number, words) = stem.split_once('-').unwrap_or((stem, stem));
         [*stem, number, words, short(stem), short(number)].contains(&wanted)
@@ -66,7 +66,7 @@ fn chapter<'a>(name: &str, stems: &[&'a str]) -> Result<&'a str> {
 
 /// Without the zero that makes a number sort.
 fn short(name: &str) -> &str {
-    name.strip_prefix('0').unwrap_or(name)
+    name.trim_prefix('0')
 }
 
 #[cfg(test)]

@@ -66,5 +66,5 @@ pub fn git(folder: &Path, arguments: &[&str]) -> Result<String> {
     if !ran.status.success() {
         bail!("{}", String::from_utf8_lossy(&ran.stderr).lines().next().unwrap_or("git failed"));
     }
-    Ok(String::from_utf8_lossy(&ran.stdout).into_owned())
+    Ok(String::from_utf8_lossy_owned(ran.stdout))
 }

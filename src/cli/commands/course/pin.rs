@@ -130,7 +130,7 @@ impl Pin {
 
 /// The URL and the revision in an address as git or pip take it: a folder, `git@HOST:PATH`, or a URL.
 fn repository(address: &str) -> Result<(String, Option<&str>)> {
-    let address = address.strip_prefix("git+").unwrap_or(address);
+    let address = address.trim_prefix("git+");
     let (start, path) = match address.split_once(':') {
         Some((scheme, rest)) if rest.starts_with("//") => {
             let (host, path) = rest[2..].split_once('/').unwrap_or((&rest[2..], ""));

@@ -268,7 +268,9 @@ fn foreign<'a>(mut open: Vec<&'a str>, state: &'a State, are_statements: bool) -
 /// Whether a statement may store a value in a collection or a cell.
 fn is_storing(tokens: &[&str]) -> bool {
     let methods = ["extend", "insert", "or_insert", "push", "replace", "set"];
-    tokens.windows(2).any(|it| it[0] == "." && methods.iter().any(|name| it[1].starts_with(name)))
+    tokens
+        .array_windows()
+        .any(|&[dot, word]| dot == "." && methods.iter().any(|it| word.starts_with(it)))
 }
 
 /// The guard that a statement binds, if it ends as `let guard = mutex.lock().unwrap();` does.

@@ -57,7 +57,7 @@ pub fn of(cells: &[Cell], epochs: &[Epoch], manifest: &Manifest, toolchain: &Too
         let found = told.lines().filter_map(|line| {
             let (number, rest) = line.split_once("]: variable ")?.1.split_once(" has the type ")?;
             let id = ids.get(number.parse::<usize>().ok()?)?;
-            Some((*id, rest.strip_suffix(": end").unwrap_or(rest).to_owned()))
+            Some((*id, rest.trim_suffix(": end").to_owned()))
         });
         found.collect()
     };
@@ -74,5 +74,5 @@ fn errors(toolchain: &Toolchain, source: &str, edition: &str, flags: &[String]) 
         rustc.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().ok()?;
     let written = rustc.stdin.take()?.write_all(source.as_bytes());
     let told = rustc.wait_with_output().ok()?.stderr;
-    written.ok().map(|()| String::from_utf8_lossy(&told).into_owned())
+    written.ok().map(|()| String::from_utf8_lossy_owned(told))
 }

@@ -30,7 +30,7 @@ impl Attributes {
 
     /// The file in `#[path = "file"]`.
     pub fn path(&self) -> Option<&str> {
-        self.0.iter().find_map(|own| own.strip_prefix("path=\"")?.strip_suffix('"'))
+        self.0.iter().find_map(|own| own.strip_circumfix("path=\"", '"'))
     }
 
     /// Who can see the item that has these attributes.

@@ -24,7 +24,7 @@ pub fn types(listing: &str) -> BTreeMap<String, String> {
         } else if let Some((local, name)) = assignment(line) {
             names.insert(local, name);
         } else if let Some((argument, name, value, pointer)) = call(line) {
-            let constant = name.strip_prefix("const \"").and_then(|name| name.strip_suffix('"'));
+            let constant = name.strip_circumfix("const \"", '"');
             let Some(name) = constant.or_else(|| names.get(local_of(name)?).copied()) else {
                 continue;
             };
@@ -75,7 +75,7 @@ fn signature(line: &str) -> Option<(&str, String)> {
 /// Parses `let mut _8: Type;` into the local and its type.
 fn declaration(line: &str) -> Option<(&str, &str)> {
     let declared = line.trim().strip_prefix("let ")?;
-    let declared = declared.strip_prefix("mut ").unwrap_or(declared);
+    let declared = declared.trim_prefix("mut ");
     declared.strip_suffix(';')?.split_once(": ")
 }
 

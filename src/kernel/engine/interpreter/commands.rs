@@ -226,7 +226,7 @@ impl Rust {
                 "the compiler has no error `{code}`; write a code such as `E0382`"
             )));
         }
-        let text = String::from_utf8_lossy(&said.stdout).into_owned();
+        let text = String::from_utf8_lossy_owned(said.stdout);
         let media = Media::plain(text.clone());
         io.display(media.with("text/markdown", text), None);
         Ok(())
@@ -258,7 +258,7 @@ impl Rust {
     fn add_crates(&mut self, lines: &str, io: &dyn CellIo) -> Result<(), CellError> {
         self.start(Some(io))?;
         self.leave_base(true, io)?;
-        let lines = lines.lines().map(|line| line.strip_prefix(DEP).unwrap_or(line).trim());
+        let lines = lines.lines().map(|line| line.trim_prefix(DEP).trim());
         let mut others = vec![];
         for line in lines {
             match polars::is_built_ahead(line) {

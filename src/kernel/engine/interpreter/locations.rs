@@ -26,7 +26,7 @@ pub fn with_places(text: &str, place_of: &PlaceOf) -> String {
         let (line, after) = behind.split_at(digits(behind));
         match line.parse().ok().and_then(|line| place_of(&file, line)) {
             Some(place) => {
-                told.push_str(front.strip_suffix("./").unwrap_or(front));
+                told.push_str(front.trim_suffix("./"));
                 told.push_str(&place.to_string());
                 let column = after.strip_prefix(':').filter(|column| digits(column) > 0);
                 rest = column.map_or(after, |column| &column[digits(column)..]);

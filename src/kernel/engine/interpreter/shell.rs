@@ -113,8 +113,8 @@ fn read(
             begun.extend_from_slice(&buffer[..count]);
             let rest = begun.split_off(whole_characters(&begun));
             let text = std::mem::replace(&mut begun, rest);
-            let _ = sender.send(said(String::from_utf8_lossy(&text).into_owned()));
+            let _ = sender.send(said(String::from_utf8_lossy_owned(text)));
         }
-        let _ = sender.send(said(String::from_utf8_lossy(&begun).into_owned()));
+        let _ = sender.send(said(String::from_utf8_lossy_owned(begun)));
     });
 }

@@ -108,8 +108,8 @@ impl Trend {
             return Self::default();
         }
 
-        let neighbours = runs.iter().flat_map(|run| run.windows(2));
-        let products: f64 = neighbours.map(|pair| (pair[0] - mean) * (pair[1] - mean)).sum();
+        let neighbours = runs.iter().flat_map(|run| run.array_windows());
+        let products: f64 = neighbours.map(|[one, next]| (one - mean) * (next - mean)).sum();
         let has_memory = products / (count * (BATCHES - 1) as f64) > MEMORY * variance;
 
         let batches: [f64; BATCHES] =

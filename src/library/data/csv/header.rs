@@ -73,7 +73,8 @@ fn is_series(labels: &[f64]) -> bool {
     const PERCENTILES: [f64; 10] = [25.0, 50.0, 66.0, 75.0, 80.0, 90.0, 95.0, 98.0, 99.0, 99.9];
     let is_percentile =
         |it: &f64| PERCENTILES.iter().any(|one| one == it || (one - 100.0 * it).abs() < 1e-9);
-    let steps = |is_step: fn(f64, f64) -> bool| labels.windows(2).all(|it| is_step(it[0], it[1]));
+    let steps =
+        |is_step: fn(f64, f64) -> bool| labels.array_windows().all(|&[from, to]| is_step(from, to));
     labels.len() > 1
         && (labels.iter().all(is_percentile)
             || steps(|a, b| (1900.0..2100.0).contains(&a) && b == a + 1.0))

@@ -126,7 +126,7 @@ impl<'a> Causality<'a> {
     fn of(accesses: &'a Accesses) -> Result<Self, Bad> {
         let mut graph = Graph::new(accesses.all.len());
         for (session, after) in accesses.sessions.iter().zip(&accesses.after) {
-            session.windows(2).for_each(|pair| graph.edge(pair[0], pair[1]));
+            session.array_windows().for_each(|&[from, to]| graph.edge(from, to));
             if let (Some(after), Some(&first)) = (after, session.first()) {
                 graph.edge(*after, first);
             }

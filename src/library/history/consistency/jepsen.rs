@@ -153,7 +153,7 @@ impl<Call: JepsenCall> History<Call, Call::Reply> {
         let mut events = edn_events(text)?;
         events.sort_unstable();
         let is_indexed = events.iter().all(|(index, _)| index.is_some())
-            && events.windows(2).all(|pair| pair[0].0 != pair[1].0);
+            && events.array_windows().all(|[one, next]| one.0 != next.0);
         if !is_indexed {
             events.sort_unstable_by_key(|(_, begin)| *begin);
         }

@@ -121,7 +121,7 @@ impl Known {
             objects: objects.to_vec(),
         };
         for lane in known.lanes.clone() {
-            lane.windows(2).try_for_each(|pair| known.add(pair[0], pair[1]).map(drop))?;
+            lane.array_windows().try_for_each(|&[from, to]| known.add(from, to).map(drop))?;
         }
         for (number, &(lane, before)) in after.iter().enumerate() {
             let it = completed + number;

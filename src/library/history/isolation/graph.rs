@@ -50,8 +50,8 @@ impl Graph {
             }
         };
         for (object, order) in orders {
-            for pair in order.writers.windows(2) {
-                add(pair[0], pair[1], Dependency::WriteWrite, object);
+            for &[from, to] in order.writers.array_windows() {
+                add(from, to, Dependency::WriteWrite, object);
             }
         }
         for event in history.events() {

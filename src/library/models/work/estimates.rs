@@ -105,7 +105,7 @@ impl Estimates {
     fn burst(&self) -> f64 {
         // If all runs are alike, nothing is random, and no chance can make a queue build up.
         let sums = |run: &Run| (run.span, run.wait_sum, run.service_sum);
-        if self.runs.windows(2).all(|pair| sums(&pair[0]) == sums(&pair[1])) {
+        if self.runs.array_windows().all(|[one, next]| sums(one) == sums(next)) {
             return 1.0;
         }
         let ahead = ratio(self.queue_length.mean, self.probability_of_waiting.mean);

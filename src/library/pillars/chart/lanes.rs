@@ -87,7 +87,7 @@ pub fn draw_cut<DB: Canvas>(
     pillars_charts::strokes::dashed_line(area, line.clone(), (CUT, 4), (14, 8))?;
     let text = style(SMALL).color(&CUT).pos(Pos::new(HPos::Center, VPos::Bottom));
     area.write("cut", &text, (first.0, frame.top - 2))?;
-    Ok(line.windows(2).map(|ends| (ends[0], ends[1])).collect())
+    Ok(line.array_windows().map(|&[from, to]| (from, to)).collect())
 }
 
 /// Draws the line of a process and its name.

@@ -224,7 +224,7 @@ pub fn tips_over(tipped: usize, runs: usize, length: f64) -> String {
 /// Whether some run was down, and came back. Its failures then come in waves, and the system has not tipped over.
 fn recovers_by_itself(runs: &[Vec<Window>]) -> bool {
     let is_down = |window: &Window| window.all.failing() > DOWN;
-    runs.iter().any(|run| run.windows(2).any(|pair| is_down(&pair[0]) && !is_down(&pair[1])))
+    runs.iter().any(|run| run.array_windows().any(|[one, next]| is_down(one) && !is_down(next)))
 }
 
 /// Whether the backlog grows throughout the runs. A slight overload takes long to make requests fail.

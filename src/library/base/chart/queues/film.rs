@@ -11,7 +11,7 @@ pub fn of(reel: &Reel) -> Value {
     let usual = reel.span() / reel.times.len() as f64;
     let per_unit = (0..places(usual, 4)).fold(1.0, |power, _| 10.0 * power);
     let ticks = |time: f64| (time * per_unit).round() as u64;
-    let gaps = reel.times.windows(2).map(|pair| ticks(pair[1]) - ticks(pair[0]));
+    let gaps = reel.times.array_windows().map(|&[from, to]| ticks(to) - ticks(from));
     json!({
         "title": printable(reel.title),
         "note": reel.note,

@@ -283,13 +283,13 @@ fn read_after(amounts: impl Iterator<Item = i64>, value: i64) -> ReadValidity {
 fn a_long_history_of_a_counter_is_decided() {
     let amounts = || (0..100_000).map(|number| [10, -20, 50][number % 3]);
     assert_eq!(read_after(amounts(), 12_340), ReadValidity::Valid);
-    assert!(matches!(read_after(amounts(), 12_345), ReadValidity::Invented { .. }));
+    std::assert_matches!(read_after(amounts(), 12_345), ReadValidity::Invented { .. });
 }
 
 #[test]
 fn too_many_sums_leave_the_check_undecided() {
     let amounts = || (0..30).map(|power| 3_i64.pow(power));
     assert_eq!(read_after(amounts(), 2), ReadValidity::Unknown);
-    assert!(matches!(read_after(amounts(), -1), ReadValidity::Invented { .. }));
+    std::assert_matches!(read_after(amounts(), -1), ReadValidity::Invented { .. });
     assert_eq!(read_after([i64::MAX, 1].into_iter(), i64::MIN), ReadValidity::Unknown);
 }

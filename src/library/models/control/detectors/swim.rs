@@ -380,8 +380,8 @@ impl<'a> Group<'a> {
     /// Sends a probe along a path and its answer back. Returns whether the answer arrives; news
     /// travels with both.
     fn asks(&mut self, way: &[usize], crashed: Option<usize>) -> bool {
-        let there = way.windows(2).map(|hop| (hop[0], hop[1]));
-        let back = way.windows(2).rev().map(|hop| (hop[1], hop[0]));
+        let there = way.array_windows().map(|&[from, to]| (from, to));
+        let back = way.array_windows().rev().map(|&[from, to]| (to, from));
         for (from, to) in there.chain(back) {
             let news = self.members[from].tells();
             self.sent += 1;

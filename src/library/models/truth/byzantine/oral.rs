@@ -195,7 +195,7 @@ impl<'a> Tally<'a> {
             .map(|(at, value)| (at + 1, value))
             .filter(|(general, _)| !of.traitors.contains(general))
             .collect();
-        let disagrees = loyal.windows(2).any(|pair| pair[0].1 != pair[1].1);
+        let disagrees = loyal.array_windows().any(|[one, next]| one.1 != next.1);
         let disobeys = !of.traitors.contains(&0) && loyal.iter().any(|(_, value)| *value != order);
         verdict.disagreeing += u64::from(disagrees);
         verdict.disobeying += u64::from(disobeys);

@@ -20,7 +20,7 @@ pub fn trend(times: &[f64], end: f64, spread: f64) -> f64 {
 pub fn dispersion(times: &[f64], end: f64) -> f64 {
     let counts = counts(times, end);
     let mean = times.len() as f64 / counts.len() as f64;
-    let squares: f64 = counts.windows(2).map(|pair| (pair[1] - pair[0]).powi(2)).sum();
+    let squares: f64 = counts.array_windows().map(|[one, next]| (next - one).powi(2)).sum();
     squares / (2.0 * mean * (counts.len() - 1) as f64)
 }
 

@@ -227,7 +227,8 @@ impl FittedLog {
 
         let mut requests: Vec<Request> = model.requests.clone();
         requests.sort_by(|a, b| a.spread.total_cmp(&b.spread));
-        let between: Vec<f64> = requests.windows(2).map(|it| it[1].spread - it[0].spread).collect();
+        let between: Vec<f64> =
+            requests.array_windows().map(|[one, next]| next.spread - one.spread).collect();
         let (known, mut chance) = (&model.mechanism.services, Rng::new(0, 0, "unknown services"));
         let service = |request: &Request| match request.service {
             logged if logged >= 0.0 => logged,

@@ -68,7 +68,7 @@ fn load(log: &Requests) -> Option<Finding> {
         None => log.duration > span || (is_counted && offered > 10.0 * FAR_ABOVE),
     };
     // In a queue, a wait exceeds the one before it by at most a service time.
-    let rises = log.all.windows(2).map(|pair| (pair[1].wait - pair[0].wait).abs() / 2.0);
+    let rises = log.all.array_windows().map(|[one, next]| (next.wait - one.wait).abs() / 2.0);
     if !log.is_in_seconds && (is_too_long || mean(rises) > FAR_ABOVE * log.duration) {
         return Some(Finding::MixedUnits { offered });
     }

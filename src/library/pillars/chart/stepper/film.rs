@@ -165,7 +165,8 @@ fn window(stepper: &Stepper, recording: &Recording) -> (Vec<Range<usize>>, usize
 
 /// Writes all times with the same decimal places, enough to distinguish most neighbours.
 fn set_clocks(steps: &mut [Step], counts_steps: bool) {
-    let gaps = steps.windows(2).map(|pair| pair[1].time - pair[0].time).filter(|gap| *gap > 1e-9);
+    let gaps =
+        steps.array_windows().map(|[one, next]| next.time - one.time).filter(|gap| *gap > 1e-9);
     let is_whole = steps.iter().all(|it| it.time.fract() == 0.0);
     let places = if is_whole { 0 } else { places(gaps.fold(1.0, f64::min), 1).clamp(1, 2) };
     for step in steps {
