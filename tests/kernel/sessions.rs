@@ -6,9 +6,10 @@ use crate::shown::{Shown, plain};
 use pillars_engine::Rust;
 use pillars_jupyter::{Cell, CellNumber, Interpreter};
 
-const SESSIONS: [&str; 5] = [
+const SESSIONS: [&str; 6] = [
     include_str!("sessions.txt"),
     include_str!("variables.txt"),
+    include_str!("drops.txt"),
     include_str!("edits.txt"),
     include_str!("recovery.txt"),
     include_str!("foreign.txt"),

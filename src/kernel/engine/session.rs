@@ -292,9 +292,7 @@ impl SessionState {
         let is_free = |id: &Id, _: &mut Variable| groups.iter().all(|it| !it.ids.contains(id));
         let mut free: Vec<(Id, Variable)> = self.history.former.extract_if(.., is_free).collect();
         free.sort_by_key(|(_, variable)| variable.is_tied());
-        // The compiler alone could drop the rest of a value that is partly moved.
-        let whole = free.iter().rev().filter(|(_, variable)| variable.holes.is_empty());
-        let ids = whole.map(|(id, _)| id).filter(|id| !self.history.lost.contains(id));
+        let ids = free.iter().rev().map(|(id, _)| id).filter(|id| !self.history.lost.contains(id));
         self.history.unused.extend(ids.cloned());
         self.history.groups = groups;
     }

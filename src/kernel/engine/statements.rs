@@ -6,6 +6,7 @@
 //! again from pure statements (`session/recipes.rs`).
 
 pub mod codegen;
+mod drops;
 pub(crate) mod effect;
 pub(crate) mod facts;
 pub(crate) mod layout;
@@ -25,6 +26,7 @@ use crate::session::notebook::Findings;
 use crate::session::{Context, SessionState};
 use crate::step::{Step, written};
 use codegen::{Text, Writer};
+use drops::Drops;
 use effect::{Compiled, Effect};
 use facts::{Facts, Gone};
 use layout::{Access, Layout};
@@ -123,6 +125,12 @@ impl Draft {
         };
         let file = format!("{}.rs", source.name);
         let reports: Vec<Report> = errors.iter().map(|it| Report::new(it, &text, &file)).collect();
+        if let Some(mut drops) = attempt.facts.drops.clone()
+            && drops.learn(&reports, &layout, &self.steps)
+        {
+            self.facts.drops = Some(drops);
+            return Ok(None);
+        }
         let rejected = Rejected { steps: &self.steps, layout: &layout, session: &self.session };
         if attempt.facts.learn(&reports, &rejected) || attempt.retry(&errors) {
             self.facts = attempt.facts;
@@ -216,7 +224,9 @@ impl<'a> Attempt<'a> {
             name: String::new(),
             text: text.text.clone(),
             is_definitions: false,
-            wants_types: !layout.kept(&self.facts).is_empty() || layout.is_checked,
+            wants_types: !layout.kept(&self.facts).is_empty()
+                || layout.is_checked
+                || layout.stays(&self.facts),
             level: if self.job.parts.takes_many_steps { FAST } else { self.session.level },
             imports: self.needs.imports.clone(),
             needs: self.needs.needed.clone(),
@@ -311,6 +321,9 @@ impl<'a> Attempt<'a> {
             } else if !layout.stays(&facts) && !is_on_heap {
                 self.facts.tied.insert(name.clone());
             }
+        }
+        if self.facts == facts && layout.stays(&facts) {
+            self.facts.drops = Drops::next(&compiled, &bound);
         }
         if self.facts != facts {
             return Ok(None);

@@ -39,6 +39,7 @@ mod source;
 mod statement;
 mod statics;
 pub mod symbols;
+pub mod temporaries;
 pub mod testing;
 pub mod tokens;
 pub mod utf8;

@@ -87,7 +87,13 @@ fn assignment(line: &str) -> Option<(&str, &str)> {
 /// Parses `put::<Type>(const "name", move _8)` into the type, the two arguments, and what precedes the type in that of the
 /// second argument.
 fn call(line: &str) -> Option<(&str, &str, &str, &str)> {
-    let functions = [("put::<", ""), ("keep::<", "*const "), ("list::<", "*const ")];
+    let functions = [
+        ("put::<", ""),
+        ("temporary::<", ""),
+        ("keep::<", "*const "),
+        ("drop_later::<", "*const "),
+        ("list::<", "*const "),
+    ];
     let (after, pointer) = functions.into_iter().find_map(|(function, pointer)| {
         let (before, after) = line.split_once(function)?;
         (before.ends_with("= ") || before.ends_with("cell::") || before.ends_with("variables::"))
@@ -141,13 +147,17 @@ pub fn can_be_written(type_name: &str, source: &dyn Fn() -> String) -> bool {
     let signatures = ["fn(", "Fn(", "FnMut(", "FnOnce("].into_iter();
     let is_erased =
         |text: &str| text.contains("'_") || text.matches('&').count() > text.matches("&'").count();
-    !["{", "impl ", "*const ", "*mut ", "NonNull<", "run_cell::"]
-        .iter()
-        .any(|part| type_name.contains(part))
+    !["{", "impl ", "run_cell::"].iter().any(|part| type_name.contains(part))
+        && !has_raw_pointer(type_name)
         && type_name.split(CRATE_PREFIX).skip(1).all(is_public)
         && !signatures
             .flat_map(|start| type_name.split_once(start))
             .any(|(_, rest)| is_erased(rest))
+}
+
+/// Whether a type shows a pointer that the borrow checker does not follow.
+pub fn has_raw_pointer(type_name: &str) -> bool {
+    ["*const ", "*mut ", "NonNull<"].iter().any(|part| type_name.contains(part))
 }
 
 /// A type with the last name of each path only.

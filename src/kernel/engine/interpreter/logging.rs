@@ -70,7 +70,7 @@ impl Rust {
             let is_written = access.used.contains(id) && !program.unchanged.contains(&id.name);
             !self.log.is_data(id) || self.log.value(id).is_mutable && is_written
         };
-        let made = program.effect.bound.values().filter(|_| outcome.is_complete);
+        let made = program.effect.made().filter(|_| outcome.is_complete);
         let run = LoggedRun {
             number: self.runs,
             cell: cell.number,
@@ -122,7 +122,7 @@ impl Rust {
 
         let all: Vec<&str> = EXTENSIBLE.iter().flat_map(|it| it.types).copied().collect();
         let earlier = touched.iter().filter_map(|id| session.variable(id));
-        for variable in earlier.chain(program.effect.bound.values()) {
+        for variable in earlier.chain(program.effect.made()) {
             // Only a variable that cannot be assigned is sure to stay without the user's code.
             let extensible = match self.log.values.get(&variable.id) {
                 _ if variable.mutable => &[],

@@ -32,7 +32,7 @@ pub const GUARD: &str = "__guard_";
 
 const WAIT: &str = "::std::future::pending::<()>().await;";
 const UNDROPPED: &str = "::std::mem::ManuallyDrop";
-const CELL: &str = "::pillars::cell";
+pub const CELL: &str = "::pillars::cell";
 
 /// What a line of a program is for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,6 +53,8 @@ pub enum Role {
     Asks(String),
     /// It needs the stand-in of an earlier variable after the steps.
     Leaves(String),
+    /// It drops a variable of the program that is not kept, or prepares for that.
+    Drops(Id),
 }
 
 /// The text of a program. Lines count from 1.
@@ -91,7 +93,7 @@ impl<'a> Writer<'a> {
         self.out.count += text.matches('\n').count() + 1;
     }
 
-    fn line_for(&mut self, role: &Role, text: &str) {
+    pub(super) fn line_for(&mut self, role: &Role, text: &str) {
         let first = self.out.count + 1;
         self.line(text);
         self.out.roles.extend((first..=self.out.count).map(|line| (line, role.clone())));
@@ -180,6 +182,7 @@ impl<'a> Writer<'a> {
         self.steps(false);
         // An interrupt may have cut a wait short, or ended a thread whose results the steps have collected.
         self.line(&format!("{CELL}::tick();"));
+        self.drop_hidden();
         self.keep();
         self.line(&format!("{END}\n{close} }});"));
         for name in layout.borrowed.iter().rev().map(|variable| &variable.id.name) {
@@ -284,6 +287,7 @@ impl<'a> Writer<'a> {
             self.line_for(&Role::Watches(name.clone()), &text);
         }
         self.steps(true);
+        self.drop_hidden();
         for name in watched.iter().map(|variable| &variable.id.name) {
             self.line_for(
                 &Role::Watches(name.clone()),
@@ -330,7 +334,7 @@ impl<'a> Writer<'a> {
     fn steps(&mut self, is_check: bool) {
         let Self { layout, facts, steps, .. } = *self;
         let kept = layout.kept(facts);
-        for placed @ Placed { step, takes, binds, .. } in &layout.placed {
+        for (at, placed @ Placed { step, takes, binds, .. }) in layout.placed.iter().enumerate() {
             let role = &Role::Step(*step);
             match takes {
                 Some(_) if is_check => {
@@ -354,7 +358,10 @@ impl<'a> Writer<'a> {
                         let binds = settable(&statement.binds, statement.form == Form::Declaration);
                         self.line(&statement.provenance.announcement(&binds));
                     }
-                    self.chunks(role, chunks);
+                    match is_check {
+                        true => self.chunks(role, chunks),
+                        false => self.chunks(role, &self.noting(at)),
+                    }
                 }
             }
             for id in binds {
@@ -365,8 +372,11 @@ impl<'a> Writer<'a> {
                     self.line(&format!("let mut {name} = {name}; let __bytes_{plain} = {bytes};"));
                 }
                 // Later, a borrow of the variable might forbid taking its address.
-                if is_kept && !is_check && layout.stays(facts) && !self.is_set_later(placed) {
+                if is_kept && !is_check && layout.stays(facts) && !placed.is_declaration(steps) {
                     self.address(name);
+                }
+                if !is_kept && layout.stays(facts) {
+                    self.prepare_drop(id, is_check);
                 }
             }
             for hole in takes.iter().flat_map(|variable| &variable.holes) {
@@ -375,11 +385,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn is_set_later(&self, placed: &Placed) -> bool {
-        placed.takes.is_none() && self.steps[placed.step].statement.form == Form::Declaration
-    }
-
-    fn address(&mut self, name: &str) {
+    pub(super) fn address(&mut self, name: &str) {
         let at = format!("&raw const {name}");
         let text = format!(
             "let __at_{} = if false {{ loop {{}}; {at} }} else {{ {CELL}::address({at}) }};",
@@ -409,7 +415,7 @@ impl<'a> Writer<'a> {
             for hole in self.facts.holes.get(name).into_iter().flatten() {
                 let text =
                     format!("{hole} = unsafe {{ ::std::ptr::read(&__bytes_{}) }};", plain(hole));
-                self.line_for(&Role::Keeps(name.clone()), &text);
+                self.line_for(&Role::Keeps(name.clone()), &without_unwinding(&text));
             }
         }
     }
@@ -423,7 +429,7 @@ impl<'a> Writer<'a> {
         }
         for Variable { id, .. } in layout.kept(facts) {
             let name = &id.name;
-            if stays && self.is_set_later(&layout.placed[id.at.1]) {
+            if stays && layout.placed[id.at.1].is_declaration(self.steps) {
                 self.address(name);
             }
             let text = match (stays, facts.tied.contains(name)) {
@@ -432,12 +438,25 @@ impl<'a> Writer<'a> {
                 (false, false) => format!("{CELL}::put({name:?}, {name});"),
             };
             self.line_for(&Role::Keeps(name.clone()), &text);
+            if let Some(holes) = facts.holes.get(name) {
+                let forget: String =
+                    holes.iter().map(|hole| format!("::std::mem::forget({hole}); ")).collect();
+                let like = format!("&__bytes_{}", plain(name));
+                self.line(&format!(
+                    "unsafe {{ {CELL}::drop_rest({name:?}, {like}, |{name}| {{ {forget}}}) }};"
+                ));
+            }
         }
         self.line(&format!("{CELL}::complete();"));
         if stays {
             self.line(WAIT);
         }
     }
+}
+
+/// Guards statements that overwrite a value with a copy of its bytes. If its destructor panicked, the copy would be dropped too.
+pub fn without_unwinding(statements: &str) -> String {
+    format!("{{ let __once = {CELL}::NoUnwinding; {statements} ::std::mem::forget(__once); }}")
 }
 
 /// A statement which demands that a variable borrows nothing.

@@ -1,6 +1,7 @@
 //! How a program changes the session's variables, if it runs to its end and if it does not.
 
 use super::codegen::{END, owned, recorded};
+use super::drops::unnamed;
 use super::facts::{Facts, Gone};
 use super::layout::{Layout, Placed};
 use crate::history::Record;
@@ -25,6 +26,8 @@ const STATIC: &str = "its statement defines a `static`, which must stand outside
 pub struct Effect {
     /// The variables that it keeps.
     pub bound: Variables,
+    /// The values without a name that it leaves in its frame, for the engine to release.
+    pub unnamed: Vec<Variable>,
     /// The steps that run.
     pub steps: Vec<Step>,
     /// Earlier variables that may get a reference.
@@ -165,6 +168,7 @@ impl Compiled<'_> {
             let is_unset = facts.gone.get(name) == Some(&Gone::Unset);
             complete.ends.push((name.clone(), why, variable.mutable || is_unset));
         }
+        effect.unnamed = unnamed(self);
         if layout.is_checked || layout.stays(facts) {
             self.record(&bound, &mut effect);
         }
@@ -213,11 +217,9 @@ impl Compiled<'_> {
             if statement.has_static {
                 effect.complete.with_static.extend(binds.iter().filter(is_tied).cloned());
             }
-            effect.complete.records.extend(record(
-                at,
-                uses.iter().chain(binds).cloned().collect(),
-                chunks,
-            ));
+            let unnamed = effect.unnamed.iter().map(|it| &it.id).filter(|id| id.at.1 == at);
+            let ids = uses.iter().chain(binds).chain(unnamed).cloned().collect();
+            effect.complete.records.extend(record(at, ids, chunks));
         }
         failed.extend([line(END), line("};")]);
         let used = layout.used.iter().map(|variable| variable.id.clone());
@@ -226,6 +228,11 @@ impl Compiled<'_> {
 }
 
 impl Effect {
+    /// The values that the program leaves to the session if it runs to its end.
+    pub fn made(&self) -> impl Iterator<Item = &Variable> {
+        self.bound.values().chain(&self.unnamed)
+    }
+
     /// Changes the session after the program has run.
     pub fn apply(&self, session: &mut SessionState, is_complete: bool) {
         let changes = if is_complete { &self.complete } else { &self.failed };
@@ -243,6 +250,9 @@ impl Effect {
         }
         for variable in self.bound.values().filter(|_| is_complete) {
             session.bind(variable.clone());
+        }
+        for value in self.unnamed.iter().filter(|_| is_complete) {
+            session.history.former.insert(value.id.clone(), value.clone());
         }
         changes.records.iter().for_each(|record| session.history.add(record.clone()));
         for group in session.history.groups.clone() {

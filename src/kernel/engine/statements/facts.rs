@@ -1,6 +1,7 @@
 //! What only the compiler knows about a cell, such as which variables it moves or borrows. An error at a generated line
 //! tells such a fact, and the program is then generated again. Facts are only added, and each question is asked once, so the retries end.
 
+use super::drops::Drops;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The facts that are known so far. The first five are about earlier variables, the next four about the program's own.
@@ -40,6 +41,8 @@ pub struct Facts {
     pub is_plain: Option<bool>,
     /// Whether the last expression never returns. This is tried once, if the compiler cannot infer its type.
     pub never_ends: Option<bool>,
+    /// How a frame that stays drops the values that it does not keep. This is planned once the program has compiled.
+    pub drops: Option<Drops>,
 }
 
 /// Why a variable of the program cannot be kept.

@@ -6,6 +6,7 @@
 
 use super::facts::Facts;
 use crate::history::Group;
+use crate::parse::Form;
 use crate::session::SessionState;
 use crate::step::{Step, free_names, written};
 use crate::variable::{Id, Variable, Variables};
@@ -24,6 +25,13 @@ pub struct Placed<'a> {
     pub takes: Option<&'a Variable>,
     pub uses: BTreeSet<Id>,
     pub binds: Vec<Id>,
+}
+
+impl Placed<'_> {
+    /// Whether it is a `let` without a value.
+    pub fn is_declaration(&self, steps: &[Step]) -> bool {
+        self.takes.is_none() && steps[self.step].statement.form == Form::Declaration
+    }
 }
 
 /// The variables of a program.

@@ -10,7 +10,7 @@ use crate::step::Step;
 use crate::variable::Variable;
 
 /// An access that conflicts with a borrow.
-const CONFLICTS: [&str; 7] = ["E0499", "E0501", "E0502", "E0503", "E0505", "E0506", "E0713"];
+pub const CONFLICTS: [&str; 7] = ["E0499", "E0501", "E0502", "E0503", "E0505", "E0506", "E0713"];
 
 /// A borrow that must last longer than its owner. "Lifetime may not live long enough" has no code.
 const ESCAPES: [&str; 6] = ["E0310", "E0373", "E0521", "E0597", "E0716", ""];
@@ -19,10 +19,10 @@ const ESCAPES: [&str; 6] = ["E0310", "E0373", "E0521", "E0597", "E0716", ""];
 const IMMUTABLE: [&str; 3] = ["E0384", "E0594", "E0596"];
 
 /// A use after a move.
-const MOVED: &str = "E0382";
+pub const MOVED: &str = "E0382";
 
 /// A use before the first assignment.
-const UNSET: &str = "E0381";
+pub const UNSET: &str = "E0381";
 
 /// One of the compiler's errors, and the lines of the program that it points at.
 pub struct Report<'a> {
@@ -50,8 +50,13 @@ impl<'a> Report<'a> {
         Self { error, code: error.code(), spans: spans.collect(), is_in_check }
     }
 
-    fn roles(&self) -> impl DoubleEndedIterator<Item = &'a Role> {
+    pub fn roles(&self) -> impl DoubleEndedIterator<Item = &'a Role> {
         self.spans.iter().filter_map(|(role, _)| *role)
+    }
+
+    /// Whether the primary span has this role.
+    pub fn is_at(&self, role: &Role) -> bool {
+        self.spans.last().is_some_and(|(it, _)| *it == Some(role))
     }
 
     fn has_label(&self, words: &str) -> bool {
@@ -115,8 +120,6 @@ impl Facts {
         let before = self.clone();
         self.asks = false;
         for report in reports {
-            let is_primary =
-                |role: &Role| report.spans.last().is_some_and(|(it, _)| *it == Some(role));
             // A probe that a borrow is blamed on comes before one that only meets the borrow.
             let probe =
                 report.roles().find(|role| !matches!(role, Role::History(_) | Role::Step(_)));
@@ -128,7 +131,8 @@ impl Facts {
                 _ => probe,
             };
             let probe = report.roles().find(|role| matches!(role, Role::Guards(_))).or(probe);
-            let meets_borrow = probe.is_some_and(is_primary) && CONFLICTS.contains(&report.code);
+            let meets_borrow =
+                probe.is_some_and(|it| report.is_at(it)) && CONFLICTS.contains(&report.code);
             match probe {
                 Some(Role::Asks(name)) => {
                     let is_own_use = |(role, label): &(Option<&Role>, &str)| {

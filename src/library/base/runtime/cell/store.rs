@@ -19,8 +19,10 @@ struct Value {
 #[derive(Default)]
 struct Store {
     named: BTreeMap<String, Value>,
-    /// Values whose name another value has taken.
+    /// Values that have no name, as when another value has taken it.
     shadowed: Vec<Value>,
+    /// The values without a name in the frame of the running cell. They belong to the frame until the cell is complete.
+    unnamed: BTreeMap<&'static str, Value>,
     /// The addresses of each stand-in of the running cell, and the address of its variable.
     stand_ins: Vec<(Range<usize>, usize)>,
     /// The names that the running cell has stored.
@@ -35,7 +37,7 @@ thread_local! {
 /// Begins a cell.
 pub fn begin_cell() {
     STORE.with_borrow_mut(|store| {
-        (store.stand_ins, store.put, store.is_complete) = Default::default();
+        (store.stand_ins, store.put, store.unnamed, store.is_complete) = Default::default();
     });
 }
 
@@ -86,6 +88,10 @@ pub unsafe fn redirect(closure: *mut usize, words: usize) {
     }
 }
 
+fn key_of(name: &str) -> String {
+    format!("{} {name}", crate::display::run())
+}
+
 #[unsafe(no_mangle)]
 unsafe fn pillars_keep(
     name: &str,
@@ -94,12 +100,29 @@ unsafe fn pillars_keep(
     layout: Layout,
     end: unsafe fn(*mut ()),
 ) {
-    let key = format!("{} {name}", crate::display::run());
+    let key = key_of(name);
     STORE.with_borrow_mut(|store| {
         let old = store.named.insert(name.to_owned(), Value { key, at, type_name, layout, end });
         store.shadowed.extend(old);
         store.put.insert(name.to_owned());
     });
+}
+
+#[unsafe(no_mangle)]
+unsafe fn pillars_drop_later(label: &'static str, at: *mut (), end: unsafe fn(*mut ())) {
+    // No cell asks for such a value, so its type is not recorded.
+    let value = Value { key: key_of(label), at, type_name: "", layout: Layout::new::<()>(), end };
+    STORE.with_borrow_mut(|store| store.unnamed.insert(label, value));
+}
+
+#[unsafe(no_mangle)]
+fn pillars_dropped(label: &str) {
+    STORE.with_borrow_mut(|store| store.unnamed.remove(label));
+}
+
+#[unsafe(no_mangle)]
+unsafe fn pillars_ends_by(name: &str, end: unsafe fn(*mut ())) {
+    STORE.with_borrow_mut(|store| store.named.get_mut(name).map(|value| value.end = end));
 }
 
 /// The address of a variable, which must have this type or an earlier version of it. The engine asks for a later version
@@ -139,7 +162,10 @@ fn pillars_stands_at(name: &str, at: *const ()) {
 
 #[unsafe(no_mangle)]
 fn pillars_complete() {
-    STORE.with_borrow_mut(|store| store.is_complete = true);
+    STORE.with_borrow_mut(|store| {
+        store.shadowed.extend(std::mem::take(&mut store.unnamed).into_values());
+        store.is_complete = true;
+    });
 }
 
 #[unsafe(no_mangle)]

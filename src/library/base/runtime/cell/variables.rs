@@ -7,6 +7,7 @@ use super::Failure;
 use std::alloc::Layout;
 use std::any::type_name;
 use std::mem::ManuallyDrop;
+use std::ops::{Deref, DerefMut};
 use std::pin::Pin;
 use std::task::{Context, Poll, Waker};
 
@@ -18,6 +19,9 @@ unsafe extern "Rust" {
         size: Layout,
         end: unsafe fn(*mut ()),
     );
+    fn pillars_drop_later(label: &'static str, at: *mut (), end: unsafe fn(*mut ()));
+    safe fn pillars_dropped(label: &str);
+    fn pillars_ends_by(name: &str, end: unsafe fn(*mut ()));
     safe fn pillars_find(name: &str, of: Option<&str>, layout: Layout) -> *mut ();
     safe fn pillars_remove(name: &str);
     safe fn pillars_stands_at(name: &str, at: *const ());
@@ -44,14 +48,91 @@ pub fn put<T: 'static>(name: &str, value: T) {
 /// The memory must stay, and only the store may drop the value.
 #[inline(never)]
 pub unsafe fn keep<T>(name: &str, at: *const T) {
-    unsafe fn end<T>(at: *mut ()) {
-        // SAFETY: the store calls this once, with the address of a `T`.
-        unsafe { at.cast::<T>().drop_in_place() };
+    let (of, layout) = (type_name::<T>(), Layout::new::<T>());
+    // SAFETY: the caller's promise.
+    unsafe { pillars_keep(name, at.cast_mut().cast(), of, layout, drop_in_place::<T>) };
+}
+
+unsafe fn drop_in_place<T>(at: *mut ()) {
+    // SAFETY: the store calls this once, with the address of a `T`.
+    unsafe { at.cast::<T>().drop_in_place() };
+}
+
+/// Makes the store drop only the rest of a partly moved variable. `rest` gets the variable, and forgets the moved fields.
+///
+/// # Safety
+/// The store must have a `T` of this name.
+pub unsafe fn drop_rest<T, F: FnOnce(T)>(name: &str, _like: &ManuallyDrop<T>, _rest: F) {
+    unsafe fn end<T, F: FnOnce(T)>(at: *mut ()) {
+        const { assert!(size_of::<F>() == 0) };
+        // SAFETY: the closure has no bytes, and the store calls this once, with the address of a `T`.
+        unsafe { std::mem::zeroed::<F>()(at.cast::<T>().read()) };
     }
     // SAFETY: the caller's promise.
-    unsafe {
-        pillars_keep(name, at.cast_mut().cast(), type_name::<T>(), Layout::new::<T>(), end::<T>)
-    };
+    unsafe { pillars_ends_by(name, end::<T, F>) };
+}
+
+/// Gives a value without a name to the store, if the cell runs to its end. The engine reads `T` as for [`put`].
+///
+/// # Safety
+/// The value must be in a frame that [stays](staying), and must not be moved before the end of the cell.
+#[inline(never)]
+pub unsafe fn drop_later<T>(label: &'static str, at: *const T) {
+    // SAFETY: the caller's promise.
+    unsafe { pillars_drop_later(label, at.cast_mut().cast(), drop_in_place::<T>) };
+}
+
+/// The address of the value that `pin!` has put into the frame.
+pub fn pinned<T>(value: &Pin<&mut T>) -> *const T {
+    &raw const **value
+}
+
+/// A temporary that calls [`drop_later`] when it is borrowed, because only then does it have its final address.
+pub struct Temporary<T> {
+    label: Label,
+    value: T,
+}
+
+/// Takes that call back, if the compiler drops the temporary after all.
+struct Label(&'static str);
+
+impl Drop for Label {
+    fn drop(&mut self) {
+        pillars_dropped(self.0);
+    }
+}
+
+/// Wraps a temporary. The result must be borrowed where it is made. The engine reads `T` as for [`put`].
+#[inline(never)]
+pub fn temporary<T>(label: &'static str, value: T) -> Temporary<T> {
+    Temporary { label: Label(label), value }
+}
+
+impl<T> Deref for Temporary<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        // SAFETY: a temporary cannot be moved, so it either stays with its frame or drops its label.
+        unsafe { drop_later(self.label.0, &raw const self.value) };
+        &self.value
+    }
+}
+
+impl<T> DerefMut for Temporary<T> {
+    fn deref_mut(&mut self) -> &mut T {
+        // SAFETY: as for `deref`.
+        unsafe { drop_later(self.label.0, &raw const self.value) };
+        &mut self.value
+    }
+}
+
+/// Ends the process if it is dropped. It guards code in which unwinding would drop a value twice.
+pub struct NoUnwinding;
+
+impl Drop for NoUnwinding {
+    fn drop(&mut self) {
+        std::process::abort();
+    }
 }
 
 /// Takes a variable out of the store, for a cell that moves it.
