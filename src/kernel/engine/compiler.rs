@@ -10,6 +10,7 @@ mod frames;
 mod linker;
 pub mod mir_types;
 mod outcome;
+mod prelude;
 mod rustc;
 mod source;
 pub mod waiting;

@@ -38,9 +38,9 @@ pub fn without_obstacles(
 fn hiding(error: &Diagnostic) -> Option<(&str, String)> {
     let is_noted = |words: &str| error.children.iter().any(|note| note.message.contains(words));
     let name = error.subject().filter(|_| error.code() == "E0659" && is_noted("outer scope"))?;
-    let item = if is_noted("also refer to the macro") {
+    let item = if is_noted("could refer to the macro") {
         format!("use ::std::stringify as {name};")
-    } else if is_noted("also refer to the function") {
+    } else if is_noted("could refer to the function") {
         format!("fn {name}() {{}}")
     } else {
         format!("enum {name} {{}}")

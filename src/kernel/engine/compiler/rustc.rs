@@ -1,10 +1,10 @@
-//! Starts a new rustc for a source. Code that was written for an older edition, or for an older version of the library,
-//! gets a second try.
+//! Starts a new rustc for a source. The source gets a second try if it was written for an older edition, if one of the
+//! library's names is in its way, or if it passes a data frame for a table.
 
 use super::diagnostic::Diagnostic;
 use super::outcome::{Failure, LINTS, Reports, UNUSED_MUT, parse_output};
 use super::source::{DIAGNOSTICS_HEADER, HEADER, IDENTITY, Import, LIBRARY, Source};
-use super::{Compiler, Errand, RUNS, broken, edition, frames};
+use super::{Compiler, Errand, RUNS, broken, edition, frames, prelude};
 use pillars_deps::aliases::is_alias;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
@@ -52,7 +52,11 @@ impl Compiler {
         emit: &str,
         flags: &[&str],
     ) -> Result<Reports, Failure> {
-        frames::with_stand_ins(source, |source| self.in_any_edition(folder, source, emit, flags))
+        prelude::without_obstacles(source, |source| {
+            frames::with_stand_ins(source, |source| {
+                self.in_any_edition(folder, source, emit, flags)
+            })
+        })
     }
 
     /// Runs rustc, falling back to an older edition.
