@@ -107,15 +107,15 @@ def add_cargo(view: View, cargo: Path) -> None:
 def add_kernel(view: View, program: Path, variables: Variables) -> None:
     view.show(program)
     view.hide(*(it for it in program.resolve().parents if (it / "src/library/pillars").is_dir()))
-    root, sysroot = sources_and_sysroot(program, tuple(variables.items()))
+    root, rustc = sources_and_compiler(program, tuple(variables.items()))
     if root:
         view.hide(root)
         view.show(*(root / it for it in SOURCES))
         view.variables["PILLARS_SOURCE"] = str(root)
-    if sysroot:
+    if rustc:
         # The kernel then needs neither rustup nor another manager of versions.
-        view.show_installation(sysroot / "bin/rustc")
-        view.variables["RUSTC"] = str(sysroot / "bin/rustc")
+        view.show_installation(rustc)
+        view.variables["RUSTC"] = str(rustc)
 
     view.show_programs(variables, "cargo", "ar", "as", "ld", variables.get("RUSTC_WRAPPER", ""))
     if linker := shutil.which("cc", path=variables.get("PATH")):
@@ -123,24 +123,17 @@ def add_kernel(view: View, program: Path, variables: Variables) -> None:
 
 
 @cache
-def sources_and_sysroot(program: Path, variables: tuple[tuple[str, str], ...]) -> tuple[Path | None, Path | None]:
+def sources_and_compiler(program: Path, variables: tuple[tuple[str, str], ...]) -> tuple[Path | None, Path | None]:
     """If one of them is not found, the kernel says why when it starts."""
-    # After `cargo install`, only the program knows its sources. They are the first line of its report.
-    environment = dict(variables)
-    with subprocess.Popen([program, "doctor"], env=environment, stdout=subprocess.PIPE) as doctor:
-        found = re.fullmatch(rb"ok +sources +(.+)\n", doctor.stdout.readline() if doctor.stdout else b"")
+    # Only the program knows which it uses. They are the first two lines of its report.
+    with subprocess.Popen([program, "doctor"], env=dict(variables), stdout=subprocess.PIPE) as doctor:
+        lines = [doctor.stdout.readline() if doctor.stdout else b"" for _ in range(2)]
         doctor.kill()
-    if not found:
-        return None, None
+    found = (re.fullmatch(rb"ok +(?:sources|rustc) +(/.+)\n", line) for line in lines)
+    root, rustc = (Path(os.fsdecode(it[1])) if it else None for it in found)
 
-    root, rustc = Path(os.fsdecode(found[1])), environment.get("RUSTC") or "rustc"
     has_own_compiler = (program.resolve().parent.parent / "share/pillars/rust").is_dir()
-    if has_own_compiler or not shutil.which(rustc, path=environment.get("PATH")):
-        return root, None
-    # As in the kernel, the checkout's rust-toolchain.toml chooses the compiler.
-    environment.pop("RUSTUP_TOOLCHAIN", None)
-    asked = subprocess.run([rustc, "--print", "sysroot"], cwd=root, env=environment, capture_output=True, check=False)
-    return root, Path(os.fsdecode(asked.stdout.removesuffix(b"\n"))) if asked.returncode == 0 else None
+    return root, None if has_own_compiler else rustc
 
 
 def listed(file: Path) -> list[Path]:

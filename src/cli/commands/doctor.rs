@@ -59,9 +59,10 @@ type Check = fn() -> Finding;
 
 impl Doctor {
     pub fn run(self) -> Result<ExitCode> {
-        // The isolation of the grader reads the first line, to learn where the sources are.
-        let checks: [(&str, Check); 13] = [
+        // The isolation of the grader reads the first two lines, to learn where the sources and the compiler are.
+        let checks: [(&str, Check); 14] = [
             ("sources", sources),
+            ("rustc", rustc),
             ("compiler", compiler),
             ("linker", linker),
             ("Python", python),
@@ -96,6 +97,13 @@ fn sources() -> Finding {
     match source_root() {
         Ok(root) => Fine(root.display().to_string()),
         Err(error) => Problem(error.to_string()),
+    }
+}
+
+fn rustc() -> Finding {
+    match source_root().and_then(|root| Toolchain::find(&root)) {
+        Ok(toolchain) => Fine(toolchain.rustc.display().to_string()),
+        Err(_) => Note("none was found".to_owned()),
     }
 }
 

@@ -16,11 +16,13 @@ mod refusal;
 mod set;
 mod sources;
 mod spec;
+mod workspace;
 mod write;
 
 pub use cargo::Patience;
 pub use set::{Import, SET_PREFIX, Set};
 pub use spec::parse;
+pub use workspace::local_dependency;
 
 use pillars_jupyter::{CellIo, Media};
 use pillars_prebuild::Library;

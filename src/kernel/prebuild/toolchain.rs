@@ -1,6 +1,6 @@
 //! Finds the compiler and cargo that the checkout requires.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::sync::LazyLock;
@@ -31,7 +31,8 @@ const PINNED: &str = include_str!("../../../rust-toolchain.toml");
 
 impl Toolchain {
     /// Finds the compiler that was installed with this program and built its libraries. Without one, it asks `RUSTC` or
-    /// the rustc on PATH in the folder `root`, where rustup follows `rust-toolchain.toml`.
+    /// the rustc on PATH in the folder `root`, where rustup follows `rust-toolchain.toml`. Rustup downloads that toolchain
+    /// only if it has none of the same minor version under another name, such as `stable`.
     ///
     /// # Errors
     /// [`LibraryError::NoToolchain`] with the error message of the compiler or of rustup.
@@ -39,11 +40,18 @@ impl Toolchain {
         let installed = places::installed().and_then(|share| existing(share.join(INSTALLED)));
         let proxy = installed.map(PathBuf::into_os_string).or_else(|| std::env::var_os("RUSTC"));
         let proxy = proxy.unwrap_or_else(|| "rustc".into());
-        let mut ask = Command::new(&proxy);
-        ask.current_dir(root).args(["--print", "sysroot", "--print", "target-libdir"]);
-        // An outer `cargo run` sets this variable, and it would override the checkout's `rust-toolchain.toml`.
-        ask.env_remove("RUSTUP_TOOLCHAIN");
-        let answer = answer(&mut ask)?;
+        // An outer `cargo run` sets `RUSTUP_TOOLCHAIN`, which would override the checkout's `rust-toolchain.toml`.
+        let ask = |rustc: &OsStr| {
+            let mut ask = Command::new(rustc);
+            ask.args(["--print", "sysroot", "--print", "target-libdir"]);
+            ask.current_dir(root).env_remove("RUSTUP_TOOLCHAIN");
+            ask
+        };
+        let answer = answer(ask(&proxy).env("RUSTUP_AUTO_INSTALL", "0")).or_else(|_| {
+            let other = same_version_of_rustup().filter(|_| proxy == "rustc");
+            answer(&mut ask(other.as_ref().map_or(&proxy, |it| it.as_os_str())))
+        })?;
+
         let mut lines = answer.lines();
         let (Some(sysroot), Some(std_dir)) = (lines.next(), lines.next()) else {
             return Err(LibraryError::NoToolchain(format!(
@@ -160,6 +168,22 @@ fn minor(version: &str) -> Vec<u32> {
 
 fn is_tested(version: &str) -> bool {
     minor(version) == minor(Toolchain::pinned())
+}
+
+/// The compiler of a toolchain of rustup's that has the pinned minor version.
+fn same_version_of_rustup() -> Option<PathBuf> {
+    let home =
+        answer(Command::new("rustup").args(["show", "home"]).env("RUSTUP_AUTO_INSTALL", "0"));
+    let toolchains = std::fs::read_dir(Path::new(home.ok()?.trim_end()).join("toolchains")).ok()?;
+    let mut compilers: Vec<_> =
+        toolchains.flatten().map(|it| it.path().join("bin/rustc")).collect();
+    compilers.sort();
+
+    // A beta or a nightly build has a suffix, and is not yet that version.
+    compilers.into_iter().find(|rustc| {
+        let release = answer(Command::new(rustc).arg("-V")).unwrap_or_default();
+        release.split(' ').nth(1).is_some_and(|number| is_tested(number) && !number.contains('-'))
+    })
 }
 
 fn existing(path: PathBuf) -> Option<PathBuf> {

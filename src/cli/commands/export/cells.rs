@@ -9,6 +9,7 @@ use pillars_parse::code::{self, Flow};
 use pillars_parse::directives::{take_commands, with_negations};
 use pillars_parse::places::with_line_and_file;
 use pillars_parse::{Item, Joined, Kind, Statement, Unloadable, macros, nesting};
+use pillars_prebuild::{Toolchain, source_root};
 
 use pillars_lecture::document::{Document, cell_name, has_tag};
 
@@ -155,6 +156,11 @@ impl Cell {
         let (name, rest) = command.split_once(char::is_whitespace).unwrap_or((command, ""));
         match (name, rest.split_once('=')) {
             (":dep", _) => self.crates.push(rest.trim().to_owned()),
+            (":local_dep", _) => {
+                let toolchain = Toolchain::find(&source_root()?)?;
+                let line = pillars_deps::local_dependency(rest.trim(), Path::new(""), &toolchain);
+                self.crates.push(line.map_err(anyhow::Error::msg)?);
+            }
             (":clear" | ":restart", _) => self.clears = true,
             (":once" | ":repeat" | ":opt", _) => {}
             (":fmt" | ":types", _) => {

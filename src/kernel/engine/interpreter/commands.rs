@@ -72,6 +72,12 @@ pub const COMMANDS: &[Command] = &[
         Rust::explain,
     ),
     (DEP, "NAME = \"VERSION\"", "adds a crate", Rust::add_crates),
+    (
+        ":local_dep",
+        "[NAME]",
+        "adds the package around the notebook, or another one of its workspace",
+        Rust::add_local_crate,
+    ),
     (":show_deps", "", "lists the crates that were added", |engine, _, io| {
         match engine.session.definitions.deps.manifest() {
             none if none.is_empty() => io.stdout("no crates yet; add one with `:dep rand`\n"),
@@ -252,6 +258,14 @@ impl Rust {
         let missing: Vec<String> =
             named.filter(|name| !is_there(name)).map(|name| format!("{DEP} {name}")).collect();
         if missing.is_empty() { Ok(()) } else { self.add_crates(&missing.join("\n"), io) }
+    }
+
+    fn add_local_crate(&mut self, name: &str, io: &dyn CellIo) -> Result<(), CellError> {
+        self.start(Some(io))?;
+        let Some(Started { compiler, .. }) = &self.started else { return Ok(()) };
+        let (folder, toolchain) = (&self.session.settings.folder, compiler.library().toolchain());
+        let line = pillars_deps::local_dependency(name, folder, toolchain).map_err(failed)?;
+        self.add_crates(&line, io)
     }
 
     /// Adds the crates of successive `:dep` lines.

@@ -84,7 +84,8 @@ impl SessionState {
         // Any cell may need a crate.
         let lacks_crates = |at: &usize| {
             let place = &notebook.places[*at];
-            place.text.has_command(":dep") && !notebook.has_compiled(place)
+            [":dep", ":local_dep"].iter().any(|it| place.text.has_command(it))
+                && !notebook.has_compiled(place)
         };
         let mut cells = &needed & &outdated;
         cells.extend((0..goal).filter(lacks_crates).chain([goal]));
