@@ -9,6 +9,8 @@ notebooks:
     CACHE: pull-push
     CARGO_HOME: $CI_PROJECT_DIR/target/cargo
     PILLARS_HOME: $CI_PROJECT_DIR/target/pillars
+    # One chapter uses polars, on small tables.
+    PILLARS_QUICK: "1"
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
       variables:
@@ -25,9 +27,13 @@ notebooks:
       - target/cargo/registry/index
       - target/cells
       - target/debug
+      - target/pillars/base
       - target/pillars/cells
+      - target/pillars/converter
       - target/pillars/deps
       - target/pillars/library
+      - target/pillars/polars
+      - target/quick
       - target/release
   script:
     - cargo build --release --locked --bin pillars
@@ -35,7 +41,7 @@ notebooks:
     - target/release/pillars check notebooks/*.ipynb notebooks/store notebooks/labs --junit target/notebooks.xml
   # Removes the libraries of earlier sources from the cache, even if the check fails.
   after_script:
-    - ls -td target/pillars/library/* | tail -n +2 | xargs -r rm -r || true
+    - for it in base converter library polars; do ls -td target/pillars/$it/* | tail -n +2 | xargs -r rm -r; done || true
   artifacts:
     when: always
     reports:

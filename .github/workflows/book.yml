@@ -18,24 +18,14 @@ jobs:
     timeout-minutes: 40
     steps:
       - uses: actions/checkout@v7
-      - run: rustup target add wasm32-unknown-unknown
+      - run: rustup toolchain install && rustup target add wasm32-unknown-unknown
       - run: python3 book/build.py --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_SHA"
       - uses: actions/upload-pages-artifact@v5
         with:
           path: target/book
 
-  test:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    env:
-      PILLARS_BROWSER: /usr/bin/google-chrome
-    steps:
-      - uses: actions/checkout@v7
-      - run: python3 -m venv target/clients && target/clients/bin/pip install --requirement tests/requirements.txt
-      - run: target/clients/bin/pytest tests/clients/publishing/test_book.py::Course
-
   publish:
-    needs: [build, test]
+    needs: build
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:

@@ -21,6 +21,9 @@ jobs:
       - name: Allow the namespaces in which submissions are graded
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install --yes valgrind poppler-utils fonts-liberation
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: taiki-e/install-action@nextest
       - run: .ci/run
         env:

@@ -28,6 +28,9 @@ jobs:
       - name: Install the programs that the tests start
         run: sudo apt-get update && sudo apt-get install --yes valgrind spin slurmctld slurmd slurm-client munge nginx haproxy memcached poppler-utils fonts-liberation
       - uses: mamba-org/setup-micromamba@v3
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: taiki-e/install-action@nextest
       - run: .ci/full ${{ matrix.part }}
   # The hub's test creates users and mounts, so it needs root. The other toolchains come from the packages of Debian 12.
@@ -39,10 +42,15 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
           node-version: 26
       - uses: mamba-org/setup-micromamba@v3
       - uses: taiki-e/install-action@nextest
-      - run: apt-get update && apt-get install --yes python3-venv
+      - name: Install what the script needs
+        run: |
+          apt-get update && apt-get install --yes python3-venv
+          git config --system --add safe.directory '*'
       - run: .ci/full platforms

@@ -24,9 +24,12 @@ env:
     ~/.cargo/registry/index
     target/cells
     target/debug
+    target/pillars/base
     target/pillars/cells
+    target/pillars/converter
     target/pillars/deps
     target/pillars/library
+    target/pillars/polars
     target/quick
     target/release
 
@@ -50,11 +53,11 @@ jobs:
         run: cargo build --release --locked --bin pillars
       - name: Run the notebooks and compare their outputs
         run: target/release/pillars check notebooks/*.ipynb notebooks/store notebooks/labs --junit target/notebooks.xml
-      - name: Remove the library of earlier sources
+      - name: Remove the libraries of earlier sources
         if: ${{ !cancelled() }}
         run: |
           # shellcheck disable=SC2012 # the names are hashes
-          ls -td target/pillars/library/* | tail -n +2 | xargs -r rm -r || true
+          for it in base converter library polars; do ls -td target/pillars/$it/* | tail -n +2 | xargs -r rm -r; done || true
       # The cache is saved even if the check fails, so that the next push need not compile everything.
       - name: Save the cache
         if: ${{ !cancelled() && steps.before.outputs.cache-hit != 'true' && hashFiles('target/notebooks.xml') != '' }}

@@ -22,7 +22,11 @@ jobs:
           fetch-depth: 0
       - name: Allow the namespaces in which submissions are graded
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: sudo apt-get update && sudo apt-get install --yes valgrind poppler-utils fonts-liberation
       - uses: mamba-org/setup-micromamba@v3
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: taiki-e/install-action@nextest
       - run: .ci/full release
   wheels:

@@ -25,6 +25,9 @@ jobs:
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install --yes valgrind poppler-utils fonts-liberation
       - uses: mamba-org/setup-micromamba@v3
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: taiki-e/install-action@nextest
       - run: .ci/run
       - if: ${{ !cancelled() }}
@@ -48,7 +51,8 @@ jobs:
         run: PILLARS_QUICK=1 target/debug/pillars run notebooks/*.ipynb
       - name: The assumptions in src/kernel/README.md
         if: ${{ !cancelled() }}
-        run: cargo test --locked --no-fail-fast --test kernel --test program -- --ignored --skip full_ --skip release::
+        run: |
+          cargo test --locked --no-fail-fast --test kernel --test program -- --ignored --skip release:: --skip full_
       - if: ${{ !cancelled() }}
         run: cargo test --locked --test kernel all_sessions -- --ignored
   advisories:
