@@ -26,7 +26,7 @@ What is published:
   link to them.
 
   If Chromium or Chrome is installed, it draws the diagrams during the build.
-  Otherwise, a page with a diagram loads 2.6 MB of scripts.
+  Otherwise, a page with a diagram loads 3 MB of scripts.
 
   In a clone, `python3 book/build.py` is the same command. It installs its tools
   and builds the program itself, adds the API reference, and writes to

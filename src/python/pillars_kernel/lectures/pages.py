@@ -49,6 +49,15 @@ def licence_of(package: str) -> str:
     return f"This page contains {package}, under the following licence.\n\n{terms}"
 
 
+def mathjax_files() -> list[str]:
+    """The parts of MathJax that a page may need. TeX's own font is complete in one file, unlike MathJax's usual one."""
+    folder = required_node_modules()
+    parts = ["core.js", "input/tex.js", "input/tex/extensions/*.js", "output/svg.js", "a11y/assistive-mml.js"]
+    fonts = ["mathjax-tex-font", "mathjax-mhchem-font-extension"]
+    patterns = [*(f"mathjax/{it}" for it in parts), *(f"@mathjax/{it}/svg.js" for it in fonts)]
+    return [file.relative_to(folder).as_posix() for pattern in patterns for file in sorted(folder.glob(pattern))]
+
+
 def render(notebook: Any, resources: dict[str, Any], log: Any, **request: Any) -> None:
     """nbconvert may have executed the notebook, so the program is given its content as well as its path."""
     name = resources["metadata"].get("name") or "Notebook"
@@ -73,6 +82,7 @@ def prepare_html(notebook: Any, resources: dict[str, Any]) -> tuple[Any, dict[st
     # Templates name a file from the folder above the one that has `node_modules`.
     resources["node_modules"] = "/".join(required_node_modules().parts[-2:])
     resources["licence_of"] = licence_of
+    resources["mathjax_files"] = mathjax_files()
     for cell in notebook.cells:
         if cell.cell_type == "markdown":
             cell.source = with_pictures(cell.source, resources)
