@@ -358,6 +358,11 @@
      * @param {any} panel @param {string} id
      */
     async runNeeded(panel, id) {
+      // A message to a kernel that is restarting would be lost.
+      const session = this.context.sessionContext;
+      const isRestarting = () => session.isRestarting || /starting$/.test(session.session?.kernel?.status);
+      while (isRestarting()) await new Promise((wake) => setTimeout(wake, PAUSE));
+
       const failures = new Set();
       for (let round = 0; round < ROUNDS + failures.size && this.isActive; round++) {
         this.sendAgain();
