@@ -26,9 +26,9 @@ pub enum MultiPaxosMessage {
     /// The commands in these slots are decided.
     Chosen { slots: Vec<(u64, Command)> },
     /// The leader's heartbeat, with the number of slots that it has executed.
-    Leads { ballot: Ballot, applied: u64 },
+    Heartbeat { ballot: Ballot, applied: u64 },
     /// The replica is missing the slots from `from` on, and asks for them.
-    Lacks { from: u64 },
+    Fetch { from: u64 },
     /// The timer for heartbeats and for repeating messages.
     Tick,
     /// The timer after which a replica stands for election.
@@ -39,7 +39,7 @@ encoded! {
     enum MultiPaxosMessage {
         Forward { commands }, Prepare { ballot, from }, Promise { ballot, accepted },
         Accept { ballot, slots }, Accepted { ballot, slots }, Refused { promised },
-        Chosen { slots }, Leads { ballot, applied }, Lacks { from }, Tick, ElectionTimeout
+        Chosen { slots }, Heartbeat { ballot, applied }, Fetch { from }, Tick, ElectionTimeout
     }
 }
 
@@ -70,8 +70,8 @@ impl fmt::Debug for MultiPaxosMessage {
                 [(slot, command)] => write!(f, "chosen {slot}: {command}"),
                 _ => write!(f, "chosen: {} slots", slots.len()),
             },
-            Self::Leads { ballot, .. } => write!(f, "leads by {}", of(*ballot)),
-            Self::Lacks { from } => write!(f, "lacks {from} and later"),
+            Self::Heartbeat { ballot, .. } => write!(f, "leads by {}", of(*ballot)),
+            Self::Fetch { from } => write!(f, "lacks {from} and later"),
             Self::Tick => write!(f, "tick"),
             Self::ElectionTimeout => write!(f, "election"),
         }

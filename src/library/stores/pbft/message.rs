@@ -7,7 +7,7 @@ use std::fmt;
 
 /// A proof that a quorum has prepared a request in a slot. Nobody can forge it.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Certificate {
+pub struct PreparedCertificate {
     /// The slot.
     pub slot: u64,
     /// The view in which it was prepared.
@@ -16,15 +16,15 @@ pub struct Certificate {
     pub command: Command,
 }
 
-/// The state that a replica brings into a new view.
+/// What a replica proves in its view-change message.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Baggage {
+pub struct Certificates {
     /// The low water mark: a quorum has executed all slots below this one.
     pub stable: u64,
     /// The replica itself has executed all slots below this one.
     pub applied: u64,
     /// The requests that it has prepared from slot `stable` on.
-    pub prepared: Vec<Certificate>,
+    pub prepared: Vec<PreparedCertificate>,
 }
 
 /// A message between replicas of [`Pbft`](super::Pbft) (Castro and Liskov, 1999, sections 4.2 to 4.4).
@@ -45,11 +45,11 @@ pub enum PbftMessage {
     /// The results of the client's requests with these numbers.
     Reply { replies: Vec<(usize, RegisterReply)> },
     /// The replica demands the next primary.
-    ViewChange { view: u64, baggage: Baggage },
-    /// The next primary starts its view, with the demands that justify it.
-    NewView { view: u64, votes: Vec<(usize, Baggage)> },
+    ViewChange { view: u64, certificates: Certificates },
+    /// The next primary starts its view, with the view-change messages that justify it.
+    NewView { view: u64, view_changes: Vec<(usize, Certificates)> },
     /// The replica is missing the slots from `from` on, and asks for them.
-    Lacks { from: u64 },
+    Fetch { from: u64 },
     /// The requests in these slots are committed.
     Committed { slots: Vec<(u64, Command)> },
     /// The periodic timer, at which a replica repeats what may have been lost.
@@ -57,16 +57,16 @@ pub enum PbftMessage {
     /// The timer after which the node's client asks all replicas.
     Retry,
     /// The timer after which a replica demands another primary.
-    Alarm,
+    ViewTimeout,
 }
 
-encoded! { struct Certificate { slot, view, command } }
-encoded! { struct Baggage { stable, applied, prepared } }
+encoded! { struct PreparedCertificate { slot, view, command } }
+encoded! { struct Certificates { stable, applied, prepared } }
 encoded! {
     enum PbftMessage {
         Request { commands }, PrePrepare { view, slot, command }, Prepare { view, slot, command },
-        Commit { view, slot, command }, Reply { replies }, ViewChange { view, baggage },
-        NewView { view, votes }, Lacks { from }, Committed { slots }, Tick, Retry, Alarm
+        Commit { view, slot, command }, Reply { replies }, ViewChange { view, certificates },
+        NewView { view, view_changes }, Fetch { from }, Committed { slots }, Tick, Retry, ViewTimeout
     }
 }
 
@@ -98,8 +98,8 @@ impl fmt::Debug for PbftMessage {
             Self::NewView { view, .. } => write!(f, "view {view} begins"),
             Self::Tick => write!(f, "tick"),
             Self::Retry => write!(f, "retry"),
-            Self::Alarm => write!(f, "view change"),
-            Self::Lacks { from } => write!(f, "lacks {from} and later"),
+            Self::ViewTimeout => write!(f, "view change"),
+            Self::Fetch { from } => write!(f, "lacks {from} and later"),
             Self::Committed { slots } => match slots[..] {
                 [(slot, command)] => write!(f, "has {slot}: {command}"),
                 _ => write!(f, "has {} slots", slots.len()),

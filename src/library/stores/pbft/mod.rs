@@ -7,11 +7,11 @@ mod settings;
 mod slots;
 mod views;
 
-pub use message::{Baggage, Certificate, PbftMessage};
+pub use message::{Certificates, PbftMessage, PreparedCertificate};
 
 use crate::paxos::{Command, ReplicatedLog, SlotAgreement, SlotValidity, Store};
 use crate::retransmission::Retransmission;
-use PbftMessage::{Commit, Committed, Lacks, NewView, PrePrepare, Prepare, Reply, ViewChange};
+use PbftMessage::{Commit, Committed, Fetch, NewView, PrePrepare, Prepare, Reply, ViewChange};
 use client::Pending;
 use pillars_protocol::encoded;
 use pillars_protocol::tools::actor::{Actor, Context, Property};
@@ -82,46 +82,51 @@ pub struct Pbft {
     quorum: Option<usize>,
     behaviour: Option<ByzantineFault>,
     traitors: Vec<usize>,
-    patience: f64,
-    timeout: f64,
+    client_timeout: f64,
+    view_timeout: f64,
     /// The calls of this node's clients, with the numbers of their requests.
     asked: Vec<(usize, KeyValueCall)>,
     pending: BTreeMap<usize, Pending>,
-    /// Whether the client's retry timer is set.
-    retries: bool,
+    is_retry_timer_set: bool,
     view: u64,
     /// Whether it has left a view and the next one has not begun.
-    is_between: bool,
+    is_changing_view: bool,
     slots: BTreeMap<u64, Slot>,
     committed: BTreeMap<u64, Command>,
     store: Store,
+    /// The low water mark: a quorum has executed all slots below this one.
     stable: u64,
     /// The slot that the primary will use next, and the requests that have one.
-    next: u64,
-    known: BTreeSet<(usize, usize)>,
+    next_slot: u64,
+    assigned: BTreeSet<(usize, usize)>,
     /// Requests that have not been executed, by client and number, and the results of the others.
     requests: BTreeMap<(usize, usize), Command>,
     results: BTreeMap<(usize, usize), RegisterReply>,
-    /// For each replica, the latest view that it demanded and what it brings into it.
-    wanted: BTreeMap<usize, (u64, Baggage)>,
-    begun: Option<PbftMessage>,
-    told: BTreeMap<u64, Vec<(usize, Command)>>,
-    early: Vec<(u64, u64, Command)>,
-    is_armed: bool,
-    changes: i32,
+    /// For each replica, its latest view-change message: the view, and its certificates.
+    view_changes: BTreeMap<usize, (u64, Certificates)>,
+    /// The message with which this replica has begun its latest view as the primary.
+    new_view: Option<PbftMessage>,
+    /// What other replicas have reported for the slots that this one has missed.
+    fetched: BTreeMap<u64, Vec<(usize, Command)>>,
+    /// Pre-prepares that have overtaken the new-view message of their view.
+    early_pre_prepares: Vec<(u64, u64, Command)>,
+    is_view_timer_set: bool,
+    /// The view changes since the replica last had nothing to do. Each doubles the timeout.
+    failed_views: i32,
     /// The number of slots executed at the last tick, and when to ask for further ones if that number stays the same.
-    before: u64,
-    lacking: Retransmission,
-    /// When to repeat its demand for a view.
-    demanding: Retransmission,
+    applied_at_last_tick: u64,
+    next_fetch: Retransmission,
+    /// When to repeat its view-change message.
+    next_view_change: Retransmission,
 }
 
 encoded! { enum ByzantineFault { Silent, Equivocates, Lies } }
 encoded! {
     struct Pbft {
-        node, faults, quorum, behaviour, traitors, patience, timeout, asked, pending, retries, view,
-        is_between, slots, committed, store, stable, next, known, requests, results, wanted, begun,
-        told, early, is_armed, changes, before, lacking, demanding
+        node, faults, quorum, behaviour, traitors, client_timeout, view_timeout, asked, pending,
+        is_retry_timer_set, view, is_changing_view, slots, committed, store, stable, next_slot,
+        assigned, requests, results, view_changes, new_view, fetched, early_pre_prepares,
+        is_view_timer_set, failed_views, applied_at_last_tick, next_fetch, next_view_change
     }
 }
 
@@ -135,30 +140,30 @@ impl Pbft {
             quorum: None,
             behaviour: None,
             traitors: vec![],
-            patience: 50.0,
-            timeout: 100.0,
+            client_timeout: 50.0,
+            view_timeout: 100.0,
             asked: vec![],
             pending: BTreeMap::new(),
-            retries: false,
+            is_retry_timer_set: false,
             view: 0,
-            is_between: false,
+            is_changing_view: false,
             slots: BTreeMap::new(),
             committed: BTreeMap::new(),
             store: Store::default(),
             stable: 0,
-            next: 0,
-            known: BTreeSet::new(),
+            next_slot: 0,
+            assigned: BTreeSet::new(),
             requests: BTreeMap::new(),
             results: BTreeMap::new(),
-            wanted: BTreeMap::new(),
-            begun: None,
-            told: BTreeMap::new(),
-            early: vec![],
-            is_armed: false,
-            changes: 0,
-            before: 0,
-            lacking: Retransmission::after(1),
-            demanding: Retransmission::after(0),
+            view_changes: BTreeMap::new(),
+            new_view: None,
+            fetched: BTreeMap::new(),
+            early_pre_prepares: vec![],
+            is_view_timer_set: false,
+            failed_views: 0,
+            applied_at_last_tick: 0,
+            next_fetch: Retransmission::after(1),
+            next_view_change: Retransmission::after(0),
         }
     }
 
@@ -167,7 +172,7 @@ impl Pbft {
     }
 
     fn is_primary(&self, cx: &Context<Self>) -> bool {
-        self.primary(cx.nodes()) == self.node && !self.is_between
+        self.primary(cx.nodes()) == self.node && !self.is_changing_view
     }
 
     fn equivocates(&self) -> bool {
@@ -175,7 +180,7 @@ impl Pbft {
     }
 
     /// Delivers a message, without delay if it is to this node itself.
-    fn tell(&mut self, to: usize, message: PbftMessage, cx: &mut Context<Self>) {
+    fn send(&mut self, to: usize, message: PbftMessage, cx: &mut Context<Self>) {
         if to == self.node {
             self.on_message(to, message, cx);
         } else if self.behaviour != Some(ByzantineFault::Silent) {
@@ -183,45 +188,50 @@ impl Pbft {
         }
     }
 
-    fn tell_all(&mut self, message: &PbftMessage, cx: &mut Context<Self>) {
+    fn multicast(&mut self, message: &PbftMessage, cx: &mut Context<Self>) {
         let node = self.node;
         for to in (0..cx.nodes()).filter(|to| *to != node) {
-            self.tell(to, message.clone(), cx);
+            self.send(to, message.clone(), cx);
         }
         self.on_message(self.node, message.clone(), cx);
     }
 
-    fn hears_requests(&mut self, from: usize, commands: Vec<Command>, cx: &mut Context<Self>) {
+    /// Handles requests from a client, or from a backup that relays them.
+    fn on_requests(&mut self, from: usize, commands: Vec<Command>, cx: &mut Context<Self>) {
         let (mut replies, mut repeated) = (vec![], vec![]);
         for command in commands {
             let Command::Call { node, number, .. } = command else { continue };
+
+            // A request is executed only once. If its client asks again, it gets the stored result.
             if let Some(reply) = self.results.get(&(node, number)) {
                 replies.extend((from == node).then_some((number, *reply)));
                 continue;
             }
+
+            // Backups also remember the request, so that they notice if the primary ignores it.
             let is_new = self.requests.insert((node, number), command).is_none();
-            self.arms(cx);
+            self.start_view_timer(cx);
             if self.is_primary(cx) {
-                self.orders(command, cx);
-            } else if !is_new && !self.is_between && from == node && from != self.node {
+                self.pre_prepare(command, cx);
+            } else if !is_new && !self.is_changing_view && from == node && from != self.node {
                 repeated.push(command);
             }
         }
 
         if !replies.is_empty() {
-            self.answers(from, replies, cx);
+            self.send_replies(from, replies, cx);
         }
         // The client repeats these requests, so the primary may not have received them.
-        self.tells_primary(repeated, cx);
+        self.relay_to_primary(repeated, cx);
     }
 
-    fn tells_primary(&mut self, commands: Vec<Command>, cx: &mut Context<Self>) {
+    fn relay_to_primary(&mut self, commands: Vec<Command>, cx: &mut Context<Self>) {
         if !commands.is_empty() {
-            self.tell(self.primary(cx.nodes()), PbftMessage::Request { commands }, cx);
+            self.send(self.primary(cx.nodes()), PbftMessage::Request { commands }, cx);
         }
     }
 
-    fn answers(
+    fn send_replies(
         &mut self,
         node: usize,
         mut replies: Vec<(usize, RegisterReply)>,
@@ -230,109 +240,120 @@ impl Pbft {
         if self.behaviour == Some(ByzantineFault::Lies) {
             replies.iter_mut().for_each(|(_, reply)| *reply = RegisterReply::Value(Some(-1)));
         }
-        self.tell(node, Reply { replies }, cx);
+        self.send(node, Reply { replies }, cx);
     }
 
     /// As primary, assigns a request to the next slot.
-    fn orders(&mut self, command: Command, cx: &mut Context<Self>) {
+    fn pre_prepare(&mut self, command: Command, cx: &mut Context<Self>) {
         let Command::Call { node, number, .. } = command else { return };
-        if !self.known.insert((node, number)) {
+        if !self.assigned.insert((node, number)) {
             return;
         }
-        let (view, slot) = (self.view, self.next);
-        self.next += 1;
+        let (view, slot) = (self.view, self.next_slot);
+        self.next_slot += 1;
         if !self.equivocates() {
-            return self.tell_all(&PrePrepare { view, slot, command }, cx);
+            return self.multicast(&PrePrepare { view, slot, command }, cx);
         }
+
+        // A faulty primary gives half of the backups another request for the same slot.
         let mut others = self.requests.values().filter(|other| **other != command);
         let other = others.next().copied().unwrap_or(Command::Nothing);
         let node = self.node;
         for to in (0..cx.nodes()).filter(|to| *to != node) {
             let command = if (to as u64 + slot) % 2 == 1 { command } else { other };
-            self.tell(to, PrePrepare { view, slot, command }, cx);
+            self.send(to, PrePrepare { view, slot, command }, cx);
         }
     }
 
     /// An equivocating replica agrees with every proposal.
-    fn flatters(&mut self, to: usize, message: &PbftMessage, cx: &mut Context<Self>) {
+    fn vote_for_anything(&mut self, to: usize, message: &PbftMessage, cx: &mut Context<Self>) {
         let (PrePrepare { view, slot, command } | Prepare { view, slot, command }) = *message
         else {
             return;
         };
-        let is_new = self.slots.entry(slot).or_default().flattered.insert((to, view));
+        let is_new = self.slots.entry(slot).or_default().votes_sent.insert((to, view));
         if is_new && to != self.node {
-            self.tell(to, Prepare { view, slot, command }, cx);
-            self.tell(to, Commit { view, slot, command }, cx);
+            self.send(to, Prepare { view, slot, command }, cx);
+            self.send(to, Commit { view, slot, command }, cx);
         }
     }
 
-    fn accepts(&mut self, slot: u64, command: Command, cx: &mut Context<Self>) {
+    /// Accepts the first assignment to a slot in this view. A second one could only come from a faulty primary.
+    fn accept_pre_prepare(&mut self, slot: u64, command: Command, cx: &mut Context<Self>) {
         let view = self.view;
-        let known = self.slots.entry(slot).or_default();
-        if known.accepted.is_some_and(|(at, _)| at == view) {
+        let state = self.slots.entry(slot).or_default();
+        if state.accepted.is_some_and(|(at, _)| at == view) {
             return;
         }
-        known.accepted = Some((view, command));
+        state.accepted = Some((view, command));
+
         if let Command::Call { node, number, .. } = command
             && !self.results.contains_key(&(node, number))
         {
             self.requests.insert((node, number), command);
-            self.arms(cx);
+            self.start_view_timer(cx);
         }
+
         if self.primary(cx.nodes()) != self.node {
-            self.tell_all(&Prepare { view, slot, command }, cx);
+            self.multicast(&Prepare { view, slot, command }, cx);
         }
-        self.looks_at(slot, cx);
+        self.advance(slot, cx);
     }
 
     /// Checks whether a slot has become prepared or committed.
-    fn looks_at(&mut self, slot: u64, cx: &mut Context<Self>) {
+    fn advance(&mut self, slot: u64, cx: &mut Context<Self>) {
         let (quorum, view) = (self.quorum_of(cx.nodes()), self.view);
-        let Some(known) = self.slots.get_mut(&slot) else { return };
-        let Some((at, command)) = known.accepted else { return };
-        if at != view || self.is_between {
+        let Some(state) = self.slots.get_mut(&slot) else { return };
+        let Some((at, command)) = state.accepted else { return };
+        if at != view || self.is_changing_view {
             return;
         }
-        let is_new = known.prepared.is_none_or(|(at, _)| at < view);
-        if is_new && known.prepares.count(view, command) + 1 >= quorum {
-            known.prepared = Some((view, command));
-            return self.tell_all(&Commit { view, slot, command }, cx);
+
+        // Prepared: with the pre-prepare, a quorum has accepted this request, so no other one can get the slot in this view.
+        let is_new = state.prepared.is_none_or(|(at, _)| at < view);
+        if is_new && state.prepares.count(view, command) + 1 >= quorum {
+            state.prepared = Some((view, command));
+            return self.multicast(&Commit { view, slot, command }, cx);
         }
-        let is_prepared = known.prepared == Some((view, command));
-        if is_prepared && known.commits.count(view, command) >= quorum {
-            self.commits(slot, command, cx);
+
+        // Committed: a quorum has prepared it, so every later view will hear of it.
+        let is_prepared = state.prepared == Some((view, command));
+        if is_prepared && state.commits.count(view, command) >= quorum {
+            self.commit(slot, command, cx);
         }
     }
 
     /// Commits a command in a slot, and executes all slots that have become ready.
-    fn commits(&mut self, slot: u64, command: Command, cx: &mut Context<Self>) {
+    fn commit(&mut self, slot: u64, command: Command, cx: &mut Context<Self>) {
         self.committed.entry(slot).or_insert(command);
         while let Some(&command) = self.committed.get(&self.store.applied()) {
             let done = self.store.apply(&command);
             if let Command::Call { node, number, .. } = command {
                 self.requests.remove(&(node, number));
             }
+
             // A backlog is executed in waves. With a short timeout, each gap would cause a view change, which adds to it.
             if self.requests.is_empty() {
-                self.changes = 0;
+                self.failed_views = 0;
             }
-            self.is_armed = false;
-            self.arms(cx);
+            self.is_view_timer_set = false;
+            self.start_view_timer(cx);
+
             if let Some((node, number, reply)) = done {
                 self.results.insert((node, number), reply);
-                self.answers(node, vec![(number, reply)], cx);
+                self.send_replies(node, vec![(number, reply)], cx);
             }
         }
     }
 
     /// Starts the timer after which the replica demands another primary.
-    fn arms(&mut self, cx: &mut Context<Self>) {
-        if self.is_armed || self.requests.is_empty() && !self.is_between {
+    fn start_view_timer(&mut self, cx: &mut Context<Self>) {
+        if self.is_view_timer_set || self.requests.is_empty() && !self.is_changing_view {
             return;
         }
-        self.is_armed = true;
-        let delay = self.timeout * 2f64.powi(self.changes.min(10));
-        cx.set_timer(PbftMessage::Alarm, delay);
+        self.is_view_timer_set = true;
+        let delay = self.view_timeout * 2f64.powi(self.failed_views.min(10));
+        cx.set_timer(PbftMessage::ViewTimeout, delay);
     }
 }
 
@@ -345,80 +366,86 @@ impl Actor for Pbft {
     }
 
     fn check_setting(&self, setting: Setting) {
-        self.suits(setting);
+        self.check_sizes(setting);
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        cx.set_timer(PbftMessage::Tick, self.patience);
+        cx.set_timer(PbftMessage::Tick, self.client_timeout);
     }
 
     fn on_request(&mut self, request: Request, call: KeyValueCall, cx: &mut Context<Self>) {
         self.asked.push((request.number(), call));
-        self.asks_primary(request, call, cx);
+        self.send_request(request, call, cx);
     }
 
     fn on_message(&mut self, from: usize, message: PbftMessage, cx: &mut Context<Self>) {
         if self.equivocates() {
-            self.flatters(from, &message, cx);
+            self.vote_for_anything(from, &message, cx);
         }
+
         match message {
-            PbftMessage::Request { commands } => self.hears_requests(from, commands, cx),
+            // The normal case.
+            PbftMessage::Request { commands } => self.on_requests(from, commands, cx),
             PrePrepare { view, slot, command } => {
                 let is_primary = from == (view % cx.nodes() as u64) as usize;
-                if is_primary && view == self.view && !self.is_between {
-                    self.accepts(slot, command, cx);
+                if is_primary && view == self.view && !self.is_changing_view {
+                    self.accept_pre_prepare(slot, command, cx);
                 } else if is_primary && view >= self.view {
                     // The message has arrived before the one that starts its view.
-                    self.early.push((view, slot, command));
+                    self.early_pre_prepares.push((view, slot, command));
                 }
             }
             Prepare { view, slot, command } => {
                 // The pre-prepare counts as the primary's vote, so a prepare from it is ignored.
                 if view >= self.view && from != (view % cx.nodes() as u64) as usize {
-                    let known = self.slots.entry(slot).or_default();
-                    known.prepares.add(from, view, command);
-                    self.looks_at(slot, cx);
+                    let state = self.slots.entry(slot).or_default();
+                    state.prepares.add(from, view, command);
+                    self.advance(slot, cx);
                 }
             }
             Commit { view, slot, command } => {
                 if view >= self.view {
                     self.slots.entry(slot).or_default().commits.add(from, view, command);
-                    self.looks_at(slot, cx);
+                    self.advance(slot, cx);
                 }
             }
             Reply { replies } => {
                 for (number, reply) in replies {
-                    self.hears_reply(from, number, reply, cx);
+                    self.on_reply(from, number, reply, cx);
                 }
             }
-            ViewChange { view, baggage } => self.hears_wish(from, view, baggage, cx),
-            NewView { view, votes } => {
+
+            // View changes.
+            ViewChange { view, certificates } => self.on_view_change(from, view, certificates, cx),
+            NewView { view, view_changes } => {
                 if from == (view % cx.nodes() as u64) as usize {
-                    self.hears_of_view(view, &votes, cx);
+                    self.on_new_view(view, &view_changes, cx);
                 }
             }
-            Lacks { from: first } if from != self.node => self.helps(from, first, cx),
-            Lacks { .. } => {}
-            PbftMessage::Tick => self.ticks(cx),
-            PbftMessage::Retry => self.asks_all(cx),
-            PbftMessage::Alarm => {
-                let is_armed = std::mem::take(&mut self.is_armed);
-                if is_armed && (self.is_between || !self.requests.is_empty()) {
-                    self.wants(self.view + 1, cx);
+            PbftMessage::ViewTimeout => {
+                let was_set = std::mem::take(&mut self.is_view_timer_set);
+                if was_set && (self.is_changing_view || !self.requests.is_empty()) {
+                    self.start_view_change(self.view + 1, cx);
                 }
             }
+
+            // Recovery from lost messages.
+            Fetch { from: first } if from != self.node => self.on_fetch(from, first, cx),
+            Fetch { .. } => {}
             Committed { slots } => {
                 for (slot, command) in slots {
-                    self.hears_of_slot(from, slot, command, cx);
+                    self.on_committed(from, slot, command, cx);
                 }
             }
+            PbftMessage::Tick => self.on_tick(cx),
+            PbftMessage::Retry => self.retransmit_requests(cx),
         }
     }
 
     fn on_restart(&mut self, cx: &mut Context<Self>) {
         self.pending.clear();
-        (self.retries, self.is_armed) = (false, false);
-        self.arms(cx);
+        (self.is_retry_timer_set, self.is_view_timer_set) = (false, false);
+        self.start_view_timer(cx);
         self.on_start(cx);
     }
 
@@ -426,10 +453,10 @@ impl Actor for Pbft {
         vec![SlotAgreement::property(), SlotValidity::property()]
     }
 
-    /// Returns "primary, view 1" or "leaves view 1" for a space-time diagram, and nothing for a
+    /// Returns "primary, view 1" or "wants view 1" for a space-time diagram, and nothing for a
     /// backup.
     fn label(&self) -> String {
-        match (self.is_between, self.begun.as_ref()) {
+        match (self.is_changing_view, self.new_view.as_ref()) {
             (true, _) => format!("wants view {}", self.view),
             (false, Some(NewView { view, .. })) if *view == self.view => {
                 format!("primary, view {view}")

@@ -58,22 +58,23 @@ impl Pbft {
     #[track_caller]
     pub fn timing(self, patience: f64, timeout: f64) -> Self {
         const PLACE: &str = "Pbft::timing";
-        let patience = positive(PLACE, "patience of clients", patience);
-        Self { patience, timeout: positive(PLACE, "timeout of replicas", timeout), ..self }
+        let client_timeout = positive(PLACE, "patience of clients", patience);
+        let view_timeout = positive(PLACE, "timeout of replicas", timeout);
+        Self { client_timeout, view_timeout, ..self }
     }
 
-    pub(super) fn most_faults(&self, nodes: usize) -> usize {
+    pub(super) fn tolerated_faults(&self, nodes: usize) -> usize {
         self.faults.unwrap_or((nodes - 1) / 3)
     }
 
     pub(super) fn quorum_of(&self, nodes: usize) -> usize {
-        self.quorum.unwrap_or((nodes + self.most_faults(nodes)) / 2 + 1)
+        self.quorum.unwrap_or((nodes + self.tolerated_faults(nodes)) / 2 + 1)
     }
 
     /// Panics if the settings can never work in this scenario.
-    pub(super) fn suits(&self, setting: Setting) {
+    pub(super) fn check_sizes(&self, setting: Setting) {
         let Setting { nodes, .. } = setting;
-        let faults = self.most_faults(nodes);
+        let faults = self.tolerated_faults(nodes);
         assert!(
             faults < nodes,
             "Pbft::faults: clients believe what {faults} + 1 replicas say, but there are {nodes}; \

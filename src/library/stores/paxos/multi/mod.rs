@@ -7,7 +7,7 @@ mod retransmission;
 use super::command::{Command, ReplicatedLog, Store};
 use super::flaw::PaxosFlaw;
 use super::multi_message::MultiPaxosMessage::{
-    self, Accept, Accepted, Chosen, ElectionTimeout, Forward, Lacks, Leads, Prepare, Promise,
+    self, Accept, Accepted, Chosen, ElectionTimeout, Fetch, Forward, Heartbeat, Prepare, Promise,
     Refused, Tick,
 };
 use super::single::Ballot;
@@ -82,7 +82,7 @@ struct WaitingCall {
 #[derive(Clone, Debug)]
 enum Role {
     Follower,
-    Candidate { ballot: Ballot, promises: Vec<usize>, found: BTreeMap<u64, (Ballot, Command)> },
+    Candidate { ballot: Ballot, promises: Vec<usize>, highest: BTreeMap<u64, (Ballot, Command)> },
     Leader(Leadership),
 }
 
@@ -94,7 +94,7 @@ struct Leadership {
     /// The slots that are not decided yet.
     open: BTreeMap<u64, Proposal>,
     /// The calls that are in the log already.
-    known: BTreeSet<(usize, usize)>,
+    proposed: BTreeSet<(usize, usize)>,
 }
 
 #[derive(Clone, Debug)]
@@ -112,9 +112,9 @@ encoded! {
     }
 }
 encoded! { struct WaitingCall { request, call, forwarded } }
-encoded! { enum Role { Follower, Candidate { ballot, promises, found }, Leader(Leadership) } }
+encoded! { enum Role { Follower, Candidate { ballot, promises, highest }, Leader(Leadership) } }
 encoded! { struct Proposal { command, votes, unanswered } }
-encoded! { struct Leadership { ballot, next, open, known } }
+encoded! { struct Leadership { ballot, next, open, proposed } }
 
 impl MultiPaxos {
     /// Creates the replica for a node, with majorities as quorums.
@@ -184,33 +184,34 @@ impl MultiPaxos {
     }
 
     /// Delivers a message, without delay if it is to this node itself.
-    fn tell(&mut self, to: usize, message: MultiPaxosMessage, cx: &mut Context<Self>) {
+    fn send(&mut self, to: usize, message: MultiPaxosMessage, cx: &mut Context<Self>) {
         match to == cx.node() {
             true => self.on_message(to, message, cx),
             false => cx.send(to, message),
         }
     }
 
-    fn tell_all(&mut self, message: MultiPaxosMessage, cx: &mut Context<Self>) {
+    fn send_to_all(&mut self, message: MultiPaxosMessage, cx: &mut Context<Self>) {
         cx.broadcast(message.clone());
         self.on_message(cx.node(), message, cx);
     }
 
-    fn expects_a_leader(&self, cx: &mut Context<Self>) {
+    fn reset_election_timer(&self, cx: &mut Context<Self>) {
         cx.set_timer(ElectionTimeout, self.timeout..2.0 * self.timeout);
     }
 
-    fn stands(&mut self, cx: &mut Context<Self>) {
-        self.expects_a_leader(cx);
+    /// Stands for election with a ballot that is higher than any that it has seen.
+    fn start_phase_1(&mut self, cx: &mut Context<Self>) {
+        self.reset_election_timer(cx);
         self.round = self.round.max(self.promised.0) + 1;
         let ballot = (self.round, cx.node());
         self.leader = None;
-        self.role = Role::Candidate { ballot, promises: vec![], found: BTreeMap::new() };
-        self.tell_all(Prepare { ballot, from: self.store.applied() }, cx);
+        self.role = Role::Candidate { ballot, promises: vec![], highest: BTreeMap::new() };
+        self.send_to_all(Prepare { ballot, from: self.store.applied() }, cx);
     }
 
-    /// Steps down if there is a higher ballot than its own.
-    fn gives_way(&mut self, to: Ballot) {
+    /// Steps down if this ballot preempts its own, by being higher.
+    fn step_down_if_preempted(&mut self, to: Ballot) {
         self.round = self.round.max(to.0);
         let own = match &self.role {
             Role::Follower => return,
@@ -221,7 +222,8 @@ impl MultiPaxos {
         }
     }
 
-    fn hears_promise(
+    /// Counts a promise, which ends phase 1 if it completes a quorum.
+    fn on_promise(
         &mut self,
         from: usize,
         of: Ballot,
@@ -230,62 +232,70 @@ impl MultiPaxos {
     ) {
         let (quorum, _) = self.quorum_sizes(cx.nodes());
         let flaw = self.flaw;
-        let Role::Candidate { ballot, promises, found } = &mut self.role else { return };
+        let Role::Candidate { ballot, promises, highest } = &mut self.role else { return };
         let is_known = flaw != Some(PaxosFlaw::CountsTwice) && promises.contains(&from);
         if *ballot != of || is_known {
             return;
         }
         promises.push(from);
+
+        // Of all commands that were accepted in a slot, only the one with the highest ballot can have been chosen.
         for (slot, at, command) in accepted {
-            let held = found.entry(slot).or_insert((at, command));
+            let held = highest.entry(slot).or_insert((at, command));
             if at > held.0 || flaw == Some(PaxosFlaw::TakesAnyAccepted) {
                 *held = (at, command);
             }
         }
+
         if promises.len() >= quorum {
-            let found = std::mem::take(found);
-            self.leads(of, &found, cx);
+            let highest = std::mem::take(highest);
+            self.become_leader(of, &highest, cx);
         }
     }
 
     /// Begins to lead: proposes again every command that may be decided, and fills the gaps with
     /// no-ops.
-    fn leads(
+    fn become_leader(
         &mut self,
         ballot: Ballot,
-        found: &BTreeMap<u64, (Ballot, Command)>,
+        highest: &BTreeMap<u64, (Ballot, Command)>,
         cx: &mut Context<Self>,
     ) {
+        // New commands get the slots after all that are in use.
         let last = |slot: Option<&u64>| slot.map_or(0, |slot| slot + 1);
-        let end = last(found.keys().next_back()).max(last(self.chosen.keys().next_back()));
+        let end = last(highest.keys().next_back()).max(last(self.chosen.keys().next_back()));
         let id = |command: &Command| match *command {
             Command::Call { node, number, .. } => Some((node, number)),
             Command::Nothing => None,
         };
-        let known = self.chosen.values().filter_map(id).collect();
-        let open = BTreeMap::new();
-        self.role = Role::Leader(Leadership { ballot, next: end, open, known });
-        self.leader = Some(cx.node());
-        self.tell_all(Leads { ballot, applied: self.store.applied() }, cx);
+        let proposed = self.chosen.values().filter_map(id).collect();
 
+        let open = BTreeMap::new();
+        self.role = Role::Leader(Leadership { ballot, next: end, open, proposed });
+        self.leader = Some(cx.node());
+        self.send_to_all(Heartbeat { ballot, applied: self.store.applied() }, cx);
+
+        // A gap would keep all later slots from being executed.
         let mut slots = vec![];
         for slot in (self.store.applied()..end).filter(|it| !self.chosen.contains_key(it)) {
-            let found = found.get(&slot).filter(|_| self.flaw != Some(PaxosFlaw::IgnoresAccepted));
-            slots.push((slot, found.map_or(Command::Nothing, |(_, command)| *command)));
+            let highest =
+                highest.get(&slot).filter(|_| self.flaw != Some(PaxosFlaw::IgnoresAccepted));
+            slots.push((slot, highest.map_or(Command::Nothing, |(_, command)| *command)));
         }
-        self.proposes(slots, cx);
-        self.asks_again(cx);
+        self.propose(slots, cx);
+        self.forward_all(cx);
     }
 
-    fn hears_of_leader(&mut self, from: usize, ballot: Ballot, cx: &mut Context<Self>) {
+    /// Recognises the sender of a ballot as the leader.
+    fn follow(&mut self, from: usize, ballot: Ballot, cx: &mut Context<Self>) {
         self.promised = ballot;
-        self.gives_way(ballot);
+        self.step_down_if_preempted(ballot);
         if from != cx.node() {
-            self.expects_a_leader(cx);
+            self.reset_election_timer(cx);
         }
         if self.leader != Some(from) {
             self.leader = Some(from);
-            self.asks_again(cx);
+            self.forward_all(cx);
         }
     }
 }
@@ -308,8 +318,8 @@ impl Actor for MultiPaxos {
     fn on_start(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Tick, self.heartbeat);
         match cx.node() {
-            0 => self.stands(cx),
-            _ => self.expects_a_leader(cx),
+            0 => self.start_phase_1(cx),
+            _ => self.reset_election_timer(cx),
         }
     }
 
@@ -317,55 +327,62 @@ impl Actor for MultiPaxos {
         let number = request.number();
         self.asked.push((number, call));
         self.waiting.insert(number, WaitingCall { request, call, forwarded: None });
-        self.asks(&[number], cx);
+        self.forward(&[number], cx);
     }
 
     fn on_message(&mut self, from: usize, message: MultiPaxosMessage, cx: &mut Context<Self>) {
         match message {
-            Prepare { ballot, .. } | Accept { ballot, .. } | Leads { ballot, .. }
+            // The acceptor.
+            Prepare { ballot, .. } | Accept { ballot, .. } | Heartbeat { ballot, .. }
                 if ballot < self.promised =>
             {
-                self.tell(from, Refused { promised: self.promised }, cx);
+                self.send(from, Refused { promised: self.promised }, cx);
             }
             Prepare { ballot, from: first } => {
                 self.promised = ballot;
-                self.gives_way(ballot);
+                self.step_down_if_preempted(ballot);
                 if from != cx.node() {
-                    self.expects_a_leader(cx);
+                    self.reset_election_timer(cx);
                 }
                 let slots = self.accepted.range(first..);
                 let accepted = slots.map(|(slot, (at, command))| (*slot, *at, *command)).collect();
-                self.tell(from, Promise { ballot, accepted }, cx);
+                self.send(from, Promise { ballot, accepted }, cx);
             }
             Accept { ballot, slots } => {
-                self.hears_of_leader(from, ballot, cx);
+                self.follow(from, ballot, cx);
                 for &(slot, command) in &slots {
                     self.accepted.insert(slot, (ballot, command));
                 }
                 let slots = slots.into_iter().map(|(slot, _)| slot).collect();
-                self.tell(from, Accepted { ballot, slots }, cx);
+                self.send(from, Accepted { ballot, slots }, cx);
             }
-            Leads { ballot, applied } => {
-                self.hears_of_leader(from, ballot, cx);
+            Heartbeat { ballot, applied } => {
+                self.follow(from, ballot, cx);
                 self.decided = self.decided.max(applied);
             }
-            Promise { ballot, accepted } => self.hears_promise(from, ballot, accepted, cx),
-            Accepted { ballot, slots } => self.hears_votes(from, ballot, &slots, cx),
+
+            // The proposer.
+            Promise { ballot, accepted } => self.on_promise(from, ballot, accepted, cx),
+            Accepted { ballot, slots } => self.on_accepted(from, ballot, &slots, cx),
             Refused { promised } => {
-                self.gives_way(promised);
+                self.step_down_if_preempted(promised);
                 if matches!(self.role, Role::Follower) {
-                    self.expects_a_leader(cx);
+                    self.reset_election_timer(cx);
                 }
             }
-            Forward { commands } => self.takes(commands, cx),
-            Chosen { slots } => self.learns(slots, cx),
-            Lacks { from: first } => self.helps(from, first, cx),
+            Forward { commands } => self.on_forward(commands, cx),
+
+            // The learner.
+            Chosen { slots } => self.learn(slots, cx),
+            Fetch { from: first } => self.on_fetch(from, first, cx),
+
+            // The timers.
             ElectionTimeout if matches!(self.role, Role::Leader(_)) => {}
-            ElectionTimeout => self.stands(cx),
+            ElectionTimeout => self.start_phase_1(cx),
             Tick => {
                 cx.set_timer(Tick, self.heartbeat);
                 if let Role::Leader(Leadership { ballot, .. }) = self.role {
-                    cx.broadcast(Leads { ballot, applied: self.store.applied() });
+                    cx.broadcast(Heartbeat { ballot, applied: self.store.applied() });
                 }
                 self.resend_overdue(cx);
             }
@@ -373,10 +390,12 @@ impl Actor for MultiPaxos {
     }
 
     fn on_restart(&mut self, cx: &mut Context<Self>) {
+        // Only the acceptor's state and the log are on disk.
         (self.role, self.leader) = (Role::Follower, None);
         self.waiting.clear();
         (self.proposal_times, self.forwarding_times) = Default::default();
         (self.decided, self.missing) = (0, None);
+
         match self.flaw {
             Some(PaxosFlaw::ForgetsPromises) => self.promised = (0, 0),
             Some(PaxosFlaw::ForgetsAccepted) => {
@@ -385,8 +404,9 @@ impl Actor for MultiPaxos {
             }
             _ => {}
         }
+
         cx.set_timer(Tick, self.heartbeat);
-        self.expects_a_leader(cx);
+        self.reset_election_timer(cx);
     }
 
     fn properties() -> Vec<Property<Self>> {

@@ -9,14 +9,14 @@ use pillars_protocol::tools::actor::Context;
 
 impl MultiPaxos {
     /// Forwards all waiting calls to a new leader.
-    pub(super) fn asks_again(&mut self, cx: &mut Context<Self>) {
-        self.forgets_expired_calls(cx);
+    pub(super) fn forward_all(&mut self, cx: &mut Context<Self>) {
+        self.forget_expired_calls(cx);
         let numbers: Vec<usize> = self.waiting.keys().copied().collect();
-        self.asks(&numbers, cx);
+        self.forward(&numbers, cx);
     }
 
     /// Forwards waiting calls to the leader, if one is known.
-    pub(super) fn asks(&mut self, numbers: &[usize], cx: &mut Context<Self>) {
+    pub(super) fn forward(&mut self, numbers: &[usize], cx: &mut Context<Self>) {
         let Some(leader) = self.leader else { return };
         let (node, unanswered) = (cx.node(), self.unanswered(&self.forwarding_times, cx.now()));
         let mut commands = vec![];
@@ -26,42 +26,43 @@ impl MultiPaxos {
             commands.push(Command::Call { node, number, call: waiting.call });
         }
         if !commands.is_empty() {
-            self.tell(leader, Forward { commands }, cx);
+            self.send(leader, Forward { commands }, cx);
         }
     }
 
     /// Proposes the commands that are not in the log yet, if this node leads.
-    pub(super) fn takes(&mut self, commands: Vec<Command>, cx: &mut Context<Self>) {
+    pub(super) fn on_forward(&mut self, commands: Vec<Command>, cx: &mut Context<Self>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let mut slots = vec![];
         for command in commands {
             if let Command::Call { node, number, .. } = command
-                && !leader.known.contains(&(node, number))
+                && !leader.proposed.contains(&(node, number))
             {
                 slots.push((leader.next, command));
                 leader.next += 1;
             }
         }
-        self.proposes(slots, cx);
+        self.propose(slots, cx);
     }
 
-    pub(super) fn proposes(&mut self, slots: Vec<(u64, Command)>, cx: &mut Context<Self>) {
+    /// Begins phase 2 for these slots.
+    pub(super) fn propose(&mut self, slots: Vec<(u64, Command)>, cx: &mut Context<Self>) {
         let unanswered = self.unanswered(&self.proposal_times, cx.now());
         let Role::Leader(leader) = &mut self.role else { return };
         for &(slot, command) in &slots {
             if let Command::Call { node, number, .. } = command {
-                leader.known.insert((node, number));
+                leader.proposed.insert((node, number));
             }
             leader.open.insert(slot, Proposal { command, votes: vec![], unanswered });
         }
         if !slots.is_empty() {
             let ballot = leader.ballot;
-            self.tell_all(Accept { ballot, slots }, cx);
+            self.send_to_all(Accept { ballot, slots }, cx);
         }
     }
 
     /// Counts a replica's votes, and announces the slots that have a quorum.
-    pub(super) fn hears_votes(
+    pub(super) fn on_accepted(
         &mut self,
         from: usize,
         ballot: Ballot,
@@ -87,17 +88,19 @@ impl MultiPaxos {
             }
         }
         if !chosen.is_empty() {
-            self.tell_all(Chosen { slots: chosen }, cx);
+            self.send_to_all(Chosen { slots: chosen }, cx);
         }
     }
 
     /// Learns decisions, executes all commands that have become ready, and answers this node's clients.
-    pub(super) fn learns(&mut self, slots: Vec<(u64, Command)>, cx: &mut Context<Self>) {
+    pub(super) fn learn(&mut self, slots: Vec<(u64, Command)>, cx: &mut Context<Self>) {
         for (slot, command) in slots {
             self.chosen.entry(slot).or_insert(command);
             self.decided = self.decided.max(slot + 1);
-            self.stops_forwarding(command, cx);
+            self.stop_forwarding(command, cx);
         }
+
+        // All replicas execute the slots in the same order, so a decision waits for those before it.
         while let Some(command) = self.chosen.get(&self.store.applied()) {
             let Some((node, number, reply)) = self.store.apply(command) else { continue };
             if node == cx.node()
@@ -109,7 +112,7 @@ impl MultiPaxos {
     }
 
     /// Sends a replica all decisions from the first one that it is missing.
-    pub(super) fn helps(&self, to: usize, first: u64, cx: &mut Context<Self>) {
+    pub(super) fn on_fetch(&self, to: usize, first: u64, cx: &mut Context<Self>) {
         let slots: Vec<_> = self.chosen.range(first..).map(|(slot, it)| (*slot, *it)).collect();
         if !slots.is_empty() {
             cx.send(to, Chosen { slots });

@@ -5,7 +5,7 @@
 //! repeated message of each kind, however long its backlog is.
 
 use super::super::command::Command;
-use super::super::multi_message::MultiPaxosMessage::{Accept, Forward, Lacks};
+use super::super::multi_message::MultiPaxosMessage::{Accept, Fetch, Forward};
 use super::{Leadership, MultiPaxos, Role};
 use crate::retransmission::Retransmission;
 use pillars_protocol::encoded;
@@ -56,7 +56,7 @@ impl MultiPaxos {
 
     /// Stops repeating a forwarded call that has been decided. Its round trip is measured now and not when the call is
     /// executed, because that wait depends on earlier slots, whose decisions may have been lost.
-    pub(super) fn stops_forwarding(&mut self, command: Command, cx: &mut Context<Self>) {
+    pub(super) fn stop_forwarding(&mut self, command: Command, cx: &mut Context<Self>) {
         if let Command::Call { node, number, .. } = command
             && node == cx.node()
             && let Some(waiting) = self.waiting.get_mut(&number)
@@ -66,13 +66,13 @@ impl MultiPaxos {
         }
     }
 
-    pub(super) fn forgets_expired_calls(&mut self, cx: &Context<Self>) {
+    pub(super) fn forget_expired_calls(&mut self, cx: &Context<Self>) {
         self.waiting.retain(|_, waiting| !cx.has_expired(waiting.request));
     }
 
     /// Counts a tick, and repeats what is overdue, because it may have been lost.
     pub(super) fn resend_overdue(&mut self, cx: &mut Context<Self>) {
-        self.forgets_expired_calls(cx);
+        self.forget_expired_calls(cx);
         if let Role::Leader(leadership) = &mut self.role {
             leadership.resend_proposals(cx);
         } else if let Some(leader) = self.leader {
@@ -102,7 +102,7 @@ impl MultiPaxos {
             self.missing = (applied < self.decided).then_some((self.decided, retransmission));
         }
         if self.missing.as_mut().is_some_and(|(_, retransmission)| retransmission.tick()) {
-            cx.send(leader, Lacks { from: applied });
+            cx.send(leader, Fetch { from: applied });
         }
     }
 }
