@@ -26,7 +26,7 @@ class EarlierCourse(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.notebooks = (
-            files_of("963ef7fb", pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))) / "notebooks"
+            files_of("3837a991", pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))) / "notebooks"
         )
         self.course = Course(pathlib.Path(folder.name), self.notebooks / "exercises")
 
