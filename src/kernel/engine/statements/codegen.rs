@@ -4,6 +4,8 @@
 //! first: code that never runs, with the history, the steps once more, and a probe for each variable. The check decides
 //! what is allowed. The steps that run get only their types from it, through unreachable code, which the borrow checker skips.
 
+pub mod drops;
+
 use super::facts::Facts;
 use super::layout::{Layout, Placed};
 use crate::kinds::may_borrow;
@@ -32,7 +34,7 @@ pub const GUARD: &str = "__guard_";
 
 const WAIT: &str = "::std::future::pending::<()>().await;";
 const UNDROPPED: &str = "::std::mem::ManuallyDrop";
-pub const CELL: &str = "::pillars::cell";
+const CELL: &str = "::pillars::cell";
 
 /// What a line of a program is for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,7 +95,7 @@ impl<'a> Writer<'a> {
         self.out.count += text.matches('\n').count() + 1;
     }
 
-    pub(super) fn line_for(&mut self, role: &Role, text: &str) {
+    fn line_for(&mut self, role: &Role, text: &str) {
         let first = self.out.count + 1;
         self.line(text);
         self.out.roles.extend((first..=self.out.count).map(|line| (line, role.clone())));
@@ -385,7 +387,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    pub(super) fn address(&mut self, name: &str) {
+    fn address(&mut self, name: &str) {
         let at = format!("&raw const {name}");
         let text = format!(
             "let __at_{} = if false {{ loop {{}}; {at} }} else {{ {CELL}::address({at}) }};",
@@ -455,7 +457,7 @@ impl<'a> Writer<'a> {
 }
 
 /// Guards statements that overwrite a value with a copy of its bytes. If its destructor panicked, the copy would be dropped too.
-pub fn without_unwinding(statements: &str) -> String {
+fn without_unwinding(statements: &str) -> String {
     format!("{{ let __once = {CELL}::NoUnwinding; {statements} ::std::mem::forget(__once); }}")
 }
 

@@ -1,5 +1,5 @@
-//! Drops the values that a frame holds besides the variables that it keeps. A frame that stays never ends, so the compiler
-//! drops nothing in it.
+//! Decides how to drop the values that a frame holds besides the variables that it keeps. A frame that stays never ends, so
+//! the compiler drops nothing in it.
 //!
 //! ```text
 //! let wait = |load: f64| load / (1.0 - load);
@@ -14,39 +14,16 @@
 //!
 //! All this is added to a program that has already compiled. So an error only tells that a value needs another fate.
 
-use super::codegen::{CELL, Role, Writer, plain, without_unwinding};
+use super::codegen::Role;
+use super::codegen::drops::{PINS, is_certain, is_set_later, listed, pins, with_temporaries};
 use super::effect::Compiled;
-use super::facts::Gone;
-use super::layout::{Layout, Placed};
+use super::facts::{Drops, Fate, Gone};
+use super::layout::Layout;
 use super::learn::{CONFLICTS, MOVED, Report, UNSET};
 use crate::kinds::{Content, may_borrow};
 use crate::mir_types::has_raw_pointer;
-use crate::parse::{Form, has_word, temporaries};
-use crate::step::{Chunk, Step, written};
-use crate::variable::{Id, Nature, Variable, Variables};
-use std::collections::{BTreeMap, BTreeSet};
-
-/// The macros of std, tokio and futures that move a value into the frame, and leave only a reference to it.
-const PINS: [&str; 2] = ["pin", "pin_mut"];
-
-/// How a variable that is not kept ends.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fate {
-    /// It is dropped after the last step.
-    Dropped,
-    /// It is assigned after the last step. It may have been moved, and an assignment drops just what is left.
-    Overwritten,
-    /// It goes to the store, because it may be borrowed.
-    Stored,
-}
-
-/// What a program does about the values that it does not keep.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Drops {
-    variables: BTreeMap<Id, Fate>,
-    /// The positions of the steps whose temporaries go to the store.
-    temporaries: BTreeSet<usize>,
-}
+use crate::step::Step;
+use crate::variable::{Id, Variables};
 
 impl Drops {
     /// The drops of the next program, now that this one has compiled and keeps `bound`.
@@ -150,164 +127,5 @@ fn first_fate(compiled: &Compiled, id: &Id) -> Option<Fate> {
         _ if is_primitive || type_name.starts_with('&') => None,
         true => (!is_data).then_some(Fate::Overwritten),
         false => Some(Fate::Dropped),
-    }
-}
-
-/// Whether each statement that seems to bind this variable's name does so. Otherwise two variables might be the same.
-fn is_certain(id: &Id, layout: &Layout, steps: &[Step]) -> bool {
-    let binds = |placed: &&Placed| {
-        placed.takes.is_none() && placed.binds.iter().any(|it| it.name == id.name)
-    };
-    let mut binders = layout.placed.iter().filter(binds).map(|placed| &steps[placed.step]);
-    binders.all(|step| {
-        let text = written(&step.chunks);
-        step.is_let() && !(text.contains("#[") && has_word(&text, "cfg"))
-    })
-}
-
-fn is_set_later(id: &Id, layout: &Layout, steps: &[Step]) -> bool {
-    layout.placed[id.at.1].is_declaration(steps)
-}
-
-/// What the store calls a value of the step at this position.
-fn label(at: usize, name: &str) -> String {
-    format!("{at}.{name}")
-}
-
-/// The key of a variable's type in the compiler's listing.
-fn listed(id: &Id) -> String {
-    format!("?{}", label(id.at.1, &id.name))
-}
-
-/// The macro that ends a variable. Its body means the variable even where another one has the name.
-fn ending(id: &Id) -> String {
-    format!("__end_{}_{}", id.at.1, plain(&id.name))
-}
-
-/// The values that a program gives to the store without a name.
-pub fn unnamed(compiled: &Compiled) -> Vec<Variable> {
-    let value = |label: &String| {
-        let at = label.split_once('.')?.0.parse().ok()?;
-        Some(Variable {
-            id: Id { at: (compiled.session.run, at), name: label.clone() },
-            type_name: compiled.type_of(label)?,
-            cell: compiled.cell,
-            nature: Nature::Inferred,
-            ..Variable::default()
-        })
-    };
-    compiled.types.keys().filter_map(value).collect()
-}
-
-/// Whether a step pins values.
-fn pins(step: &Step) -> bool {
-    match &step.statement.form {
-        Form::Macro(name, _) => PINS.contains(&name.as_str()),
-        form => *form == Form::Let && temporaries::pins(&step.statement.piece.text),
-    }
-}
-
-/// The lines of the step at this position, if its temporaries go to the store.
-fn with_temporaries(step: &Step, at: usize) -> Vec<Chunk> {
-    let around = |nth: usize| {
-        (format!("(*{CELL}::temporary({:?}, ", label(at, &nth.to_string())), "))".to_owned())
-    };
-    let mut chunks = step.chunks.clone();
-    if step.statement.form == Form::Let {
-        rewrite(&mut chunks, |text| temporaries::wrapped(text, around));
-    }
-
-    for (nth, name) in step.names().enumerate().filter(|_| pins(step)) {
-        let label = label(at, &nth.to_string());
-        let call = format!("unsafe {{ {CELL}::drop_later({label:?}, {CELL}::pinned(&{name})) }};");
-        chunks.push(Chunk::Generated(call));
-    }
-    chunks
-}
-
-fn rewrite(chunks: &mut [Chunk], change: impl Fn(&str) -> String) {
-    for chunk in chunks {
-        if let Chunk::Own(_, piece) | Chunk::Shown(_, piece) = chunk {
-            piece.ready = change(&piece.ready);
-        }
-    }
-}
-
-impl Writer<'_> {
-    fn fates(&self) -> Vec<(Id, Fate)> {
-        let all = self.facts.drops.iter().flat_map(|drops| &drops.variables);
-        all.map(|(id, fate)| (id.clone(), *fate)).collect()
-    }
-
-    /// The lines of the step at this position, with the calls that give its values to the store.
-    pub(super) fn noting(&self, at: usize) -> Vec<Chunk> {
-        let Self { layout, steps, facts, .. } = *self;
-        let (placed, step) = (&layout.placed[at], &steps[layout.placed[at].step]);
-        let mut chunks = match &facts.drops {
-            Some(drops) if drops.temporaries.contains(&at) => with_temporaries(step, at),
-            _ => step.chunks.clone(),
-        };
-
-        // A variable that is only declared has no address before it is assigned.
-        for (id, fate) in self.fates() {
-            if fate == Fate::Stored && placed.uses.contains(&id) && is_set_later(&id, layout, steps)
-            {
-                let call = format!("{}!();", ending(&id));
-                rewrite(&mut chunks, |text| temporaries::after_assignments(text, &id.name, &call));
-            }
-        }
-        chunks
-    }
-
-    /// Writes the lines after the binding of a variable that is not kept.
-    pub(super) fn prepare_drop(&mut self, id: &Id, is_check: bool) {
-        let Self { layout, steps, facts, .. } = *self;
-        let (name, role) = (&id.name, Role::Drops(id.clone()));
-        let has_value = !is_set_later(id, layout, steps);
-        if has_value && !is_check && !self.as_written && is_certain(id, layout, steps) {
-            self.line(&format!("{CELL}::list({:?}, &raw const {name});", listed(id)));
-        }
-
-        let Some(fate) = facts.drops.as_ref().and_then(|it| it.variables.get(id)) else { return };
-        let body = match fate {
-            Fate::Dropped => format!("::std::mem::drop({name});"),
-            Fate::Overwritten => {
-                self.line_for(&role, &format!("let mut {name} = {name};"));
-                self.address(name);
-                let copy = format!("unsafe {{ ::std::ptr::read(__at_{}) }}", plain(name));
-                without_unwinding(&format!("{name} = {copy}; ::std::mem::forget({name});"))
-            }
-            Fate::Stored if is_check => return,
-            Fate::Stored => {
-                let label = label(id.at.1, name);
-                format!("unsafe {{ {CELL}::drop_later({label:?}, &raw const {name}) }};")
-            }
-        };
-        self.line_for(&role, &format!("macro_rules! {} {{ () => {{ {body} }} }}", ending(id)));
-        if *fate == Fate::Stored && has_value {
-            self.line_for(&role, &format!("{}!();", ending(id)));
-        }
-    }
-
-    /// Writes the drops after the last step, the youngest variable first.
-    pub(super) fn drop_hidden(&mut self) {
-        let Self { layout, facts, .. } = *self;
-        let mut ending_now = self.fates();
-        ending_now.retain(|(_, fate)| *fate != Fate::Stored);
-        if ending_now.is_empty() {
-            return;
-        }
-
-        for id in layout.placed.iter().flat_map(|placed| &placed.binds).rev() {
-            if ending_now.iter().any(|(it, _)| it == id) {
-                self.line_for(&Role::Drops(id.clone()), &format!("{}!();", ending(id)));
-            }
-        }
-        // These variables get no probe, but what they borrow must stay. `let _` keeps it in use, and is no access.
-        for Variable { id, .. } in layout.kept(facts) {
-            if facts.borrowed_mutably.contains(&id.name) {
-                self.line(&format!("if false {{ let _ = {}; loop {{}} }}", id.name));
-            }
-        }
     }
 }

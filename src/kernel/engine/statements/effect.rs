@@ -1,7 +1,6 @@
 //! How a program changes the session's variables, if it runs to its end and if it does not.
 
 use super::codegen::{END, owned, recorded};
-use super::drops::unnamed;
 use super::facts::{Facts, Gone};
 use super::layout::{Layout, Placed};
 use crate::history::Record;
@@ -113,6 +112,21 @@ impl Compiled<'_> {
         })
     }
 
+    /// The values that the program gives to the store without a name.
+    fn unnamed(&self) -> Vec<Variable> {
+        let value = |label: &String| {
+            let at = label.split_once('.')?.0.parse().ok()?;
+            Some(Variable {
+                id: Id { at: (self.session.run, at), name: label.clone() },
+                type_name: self.type_of(label)?,
+                cell: self.cell,
+                nature: Nature::Inferred,
+                ..Variable::default()
+            })
+        };
+        self.types.keys().filter_map(value).collect()
+    }
+
     /// Whether later programs can write this type.
     pub fn can_write(&self, type_name: &str) -> bool {
         mir_types::can_be_written(type_name, &|| self.session.definitions.source())
@@ -168,7 +182,7 @@ impl Compiled<'_> {
             let is_unset = facts.gone.get(name) == Some(&Gone::Unset);
             complete.ends.push((name.clone(), why, variable.mutable || is_unset));
         }
-        effect.unnamed = unnamed(self);
+        effect.unnamed = self.unnamed();
         if layout.is_checked || layout.stays(facts) {
             self.record(&bound, &mut effect);
         }

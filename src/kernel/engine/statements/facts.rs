@@ -1,7 +1,7 @@
 //! What only the compiler knows about a cell, such as which variables it moves or borrows. An error at a generated line
 //! tells such a fact, and the program is then generated again. Facts are only added, and each question is asked once, so the retries end.
 
-use super::drops::Drops;
+use crate::variable::Id;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The facts that are known so far. The first five are about earlier variables, the next four about the program's own.
@@ -43,6 +43,25 @@ pub struct Facts {
     pub never_ends: Option<bool>,
     /// How a frame that stays drops the values that it does not keep. This is planned once the program has compiled.
     pub drops: Option<Drops>,
+}
+
+/// How a variable that is not kept ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fate {
+    /// It is dropped after the last step.
+    Dropped,
+    /// It is assigned after the last step. It may have been moved, and an assignment drops just what is left.
+    Overwritten,
+    /// It goes to the store, because it may be borrowed.
+    Stored,
+}
+
+/// What a program does about the values that it does not keep.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Drops {
+    pub variables: BTreeMap<Id, Fate>,
+    /// The positions of the steps whose temporaries go to the store.
+    pub temporaries: BTreeSet<usize>,
 }
 
 /// Why a variable of the program cannot be kept.
