@@ -2,10 +2,10 @@
 //!
 //! | module | job |
 //! |---|---|
-//! | [`file`], [`settings`] | read a deck file, and the settings of one slide |
-//! | [`content`], [`code`], [`figures`], [`steps`] | find what a slide shows of the notebook |
-//! | [`script`], [`confirmation`] | all written slides, and whether they still agree with the notebook |
-//! | [`authoring`] | what `pillars slides --text` and `--confirm` write |
+//! | `file`, `settings` | read a deck file, and the settings of one slide |
+//! | `content`, `code`, `figures`, `steps` | find what a slide shows of the notebook |
+//! | `script`, `confirmation` | all written slides, and whether they still agree with the notebook |
+//! | `authoring` | what `pillars slides --text` and `--confirm` write |
 
 pub mod authoring;
 mod code;

@@ -1,6 +1,6 @@
 //! What a lecturer keeps to herself: how she marks it, where it ends, and what follows from it.
 //!
-//! [`parts`] withholds what is marked. [`slips`] refuses what seems to be meant as a mark, but is none.
+//! `parts` withholds what is marked. `slips` refuses what seems to be meant as a mark, but is none.
 
 pub(crate) mod notes;
 pub(crate) mod parts;
